@@ -4,7 +4,8 @@ import { test } from "node:test";
 import { KafkaError } from "@samsa/client";
 import { checkHealth } from "./check-health.ts";
 import { checkNodeErase, checkNodeStop } from "./checks/node-stop.ts";
-import { createProblem, silentSourceProblem } from "./problems/problem.ts";
+import { withoutRepeatedNotices } from "./checks/workloads.ts";
+import { createProblem, type Problem, silentSourceProblem } from "./problems/problem.ts";
 import { ownedBy } from "./problems/problem-source.ts";
 import type {
   BrokerState,
@@ -263,6 +264,35 @@ test("the stored tables behind one silent connector share their notices, and eac
   const { cause = "", problems = [] } = findings.find((each) => each.problems?.length === 50) ?? {};
   assert.match(cause, /^The query TABLE_T0_0: .*\n.*connector shop.*\n.* TABLE_T1_1, .* TABLE_T5_5 and 44 more\b.*$/);
   assert.equal(new Set(problems.map(({ owner }) => owner.name)).size, 50);
+});
+
+test("findings name a view, and a silent source explains why that view is not current", () => {
+  const ofView = (name: string, ...problems: Problem[]) =>
+    ownedBy({ kind: "query", name: `CTAS_${name}_1` }, problems).map((each) => ({
+      ...each,
+      ownerTitle: `view ${name}`,
+    }));
+  const stale = createProblem("view-stale", "", "It is old.");
+  const findings = checkHealth(stateWith({}), {
+    problems: [
+      ...ofView("cities", silentSourceProblem("shop"), stale),
+      ...ofView("paused", stale),
+      ...ofView("broken", createProblem("query-failed", "")),
+    ],
+    failedQueries: [{ id: "CTAS_broken_1", reason: "No disk." }],
+  });
+  const titlesOf = (shown: typeof findings) => shown.map(({ code, cause }) => `${code} ${cause.split(":")[0]}`);
+  const expected = [
+    "query-failed The view broken has failed",
+    "source-silent The view cities",
+    "view-stale The view cities",
+    "view-stale The view paused",
+  ];
+  assert.deepEqual(titlesOf(findings), expected);
+  assert.deepEqual(titlesOf(withoutRepeatedNotices(findings)), expected.toSpliced(2, 1));
+  // With --fail-on view-stale, the notice is the reason for the exit code.
+  const raised = findings.map((each) => ({ ...each, severity: "warning" as const }));
+  assert.deepEqual(titlesOf(withoutRepeatedNotices(raised)), expected);
 });
 
 /** Nodes 1 to 3 have two cores each. The partition is on their second cores. */

@@ -10,6 +10,8 @@ export {
 export { formatCount } from "./checks/formatting.ts";
 export { checkNodeErase, checkNodeStop, type NodeStopCheckResult, type NodeStopObstacle } from "./checks/node-stop.ts";
 export { problemsOfQueue } from "./checks/queues.ts";
+export { quorumLagMs } from "./checks/replicas.ts";
+export { withoutRepeatedNotices } from "./checks/workloads.ts";
 export type { ClusterState, ReplicationState, ServerWorkloads } from "./state/cluster-state.ts";
 export { readClusterState, readReplicationState } from "./state/read-cluster-state.ts";
 export { probeBrokers } from "./state/read-metadata.ts";

@@ -15,6 +15,8 @@ export interface Completeness {
   readonly sources: readonly string[];
   /** The database sources on the way that publish no progress now. */
   readonly silentConnectors: readonly string[];
+  /** The last step of each topic that a consistent view writes. */
+  readonly steps: ReadonlyMap<string, ViewProgress | undefined>;
 }
 
 /** How long a request waits for a probe. A busy sink commits once a second. */
@@ -69,6 +71,7 @@ export async function fetchCompleteness(
     completeMs: Math.floor(Math.min(nowMs, ...times)),
     sources: visible,
     silentConnectors: boundaries.silentConnectorsOf(visible),
+    steps,
   };
 }
 

@@ -225,6 +225,11 @@ export class SourceBoundaries {
     );
   }
 
+  /** Returns `importedFrom` if no connector accounts for the topic, as after its deletion. Call it after `latest`. */
+  absentConnectorOf(topic: string, importedFrom = this.#options.importedFrom?.(topic)): string | undefined {
+    return this.#writersOfTopic(topic, importedFrom).length === 0 ? importedFrom : undefined;
+  }
+
   close(): void {
     this.#closing.abort();
     for (const { reader } of this.#sources.values()) reader.close();

@@ -8,6 +8,7 @@ import {
   isActionableFinding,
   readClusterState,
   unreachableClusterFinding,
+  withoutRepeatedNotices,
 } from "@samsa/health";
 import { isLocalCommand } from "@samsa/health/finding-command";
 import { compareSeverities } from "@samsa/health/problems";
@@ -71,7 +72,10 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       terminal,
       options,
       { ok: count === 0, clusterId, findings },
-      () => findings.map((each) => textOf(each, consoleUrl)).join("") + summary,
+      () =>
+        withoutRepeatedNotices(findings)
+          .map((each) => textOf(each, consoleUrl))
+          .join("") + summary,
     );
     if (count > 0) terminal.writeError(count === 1 ? "1 finding needs action." : `${count} findings need action.`);
   });

@@ -183,6 +183,8 @@ export interface TableSummary {
   readonly missedRecords?: number;
   /** What the readers of the table should know, in sentences. */
   readonly warnings?: readonly string[];
+  /** The problems to which `warnings` and `problem` belong. */
+  readonly problems?: readonly { readonly code: string }[];
   /** Why the table cannot be written; null if nothing is wrong. */
   readonly problem: string | null;
   /** Whether the problem remains until somebody changes something. */

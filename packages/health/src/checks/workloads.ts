@@ -3,7 +3,7 @@ import { readableDuration } from "@samsa/env";
 import { advisesRepair } from "../finding-command.ts";
 import { type ProblemCode, problemKinds } from "../problems/catalogue.ts";
 import { canAcknowledge, mergeProblems } from "../problems/problem.ts";
-import { type OwnedProblem, ownedBy } from "../problems/problem-source.ts";
+import { type OwnedProblem, titleOfOwner } from "../problems/problem-source.ts";
 import type { ClusterState, ServerWorkloads } from "../state/cluster-state.ts";
 import { createFinding, type HealthFinding } from "./finding.ts";
 import { quoteShellArgument } from "./formatting.ts";
@@ -62,6 +62,7 @@ export function checkConnectorsQueriesAndTables({
   failedConnectors = [],
   failedQueries = [],
   tables = [],
+  problems = [],
 }: ServerWorkloads): HealthFinding[] {
   const connectors = failedConnectors.map(({ name, reason }) =>
     createFinding("connector-failed", "critical", {
@@ -72,9 +73,10 @@ export function checkConnectorsQueriesAndTables({
       command: `samsa connect ${advisesRepair(reason) ? "repair" : "restart"} ${quoteShellArgument(name)}`,
     }),
   );
+  const titles = new Map(problems.flatMap(({ owner, ownerTitle }) => (ownerTitle ? [[owner.name, ownerTitle]] : [])));
   const queries = failedQueries.map(({ id, reason }) =>
     createFinding("query-failed", "critical", {
-      cause: `The query ${id} has failed: ${firstLine(reason)}`,
+      cause: `The ${titles.get(id) ?? `query ${id}`} has failed: ${firstLine(reason)}`,
       advice: "Fix the cause; the server restarts the query automatically. To see its statement and its errors:",
       command: `samsa sql --execute ${quoteShellArgument(`EXPLAIN ${id};`)}`,
     }),
@@ -94,16 +96,20 @@ export function checkConnectorsQueriesAndTables({
 const codesOfStates: readonly ProblemCode[] = ["connector-failed", "query-failed", "table-lagging"];
 const shownDetailsMax = 5;
 
-/** A connector that stands still gives these to each of its stored tables, whose queries are named like TABLE_T_5. */
+/** A connector that stands still gives these to each of its tables. The query of a stored one is named like TABLE_T_5. */
 const isSharedByTables = ({ owner, code }: OwnedProblem): boolean =>
-  (code === "source-silent" || code === "view-stale") && owner.kind === "query" && /^TABLE_.+_\d+$/s.test(owner.name);
+  (code === "source-silent" || code === "view-stale") &&
+  (owner.kind === "table" || (owner.kind === "query" && /^TABLE_.+_\d+$/s.test(owner.name)));
 
 function findingKeyOf(problem: OwnedProblem): string {
   const { owner, code, subject, service } = problem;
-  return JSON.stringify(isSharedByTables(problem) ? { code, subject, service } : [owner.kind, code, owner.name]);
+  return JSON.stringify(
+    isSharedByTables(problem) ? { kind: owner.kind, code, subject, service } : [owner.kind, code, owner.name],
+  );
 }
 
-function describeOtherTables(names: readonly string[]): string[] {
+function describeOtherTables(problems: readonly OwnedProblem[]): string[] {
+  const names = [...new Set(problems.map((each) => `the ${titleOfOwner(each)}`))].slice(1);
   const rest = names.length - shownDetailsMax;
   const more = rest > 0 ? ` and ${rest} more, which samsa health --json lists` : "";
   return names.length === 0 ? [] : [`This also affects ${names.slice(0, shownDetailsMax).join(", ")}${more}.`];
@@ -118,17 +124,16 @@ export function checkProblems({ problems: all = [] }: ServerWorkloads): HealthFi
     const { owner, code, severity } = first;
     const { text } = problemKinds[code];
     const remedy = problemKinds[code].remedy.replaceAll("NAME", () => quoteShellArgument(owner.name));
-    const byOwner = Map.groupBy(group, (each) => each.owner.name);
-    const problems = [...byOwner].flatMap(([name, own]) => ownedBy({ ...owner, name }, mergeProblems(own)));
+    const problems = [...Map.groupBy(group, (each) => each.owner.name).values()].flatMap((own) => mergeProblems(own));
     const details = [...new Set(problems.flatMap((each) => each.details))];
     const more =
       details.length > shownDetailsMax ? [`samsa health --json lists ${details.length - shownDetailsMax} more.`] : [];
     const place = first.service === undefined ? "" : ` of the SQL service ${first.service}`;
     const cause = [
-      `The ${owner.kind} ${owner.name}${place}: ${text}`,
+      `The ${titleOfOwner(first)}${place}: ${text}`,
       ...details.slice(0, shownDetailsMax),
       ...more,
-      ...describeOtherTables([...byOwner.keys()].slice(1)),
+      ...describeOtherTables(problems),
     ].join("\n");
     const command = `samsa health acknowledge ${owner.kind} ${quoteShellArgument(owner.name)} --code ${code}`;
     const fields = canAcknowledge(first)
@@ -136,6 +141,21 @@ export function checkProblems({ problems: all = [] }: ServerWorkloads): HealthFi
       : { advice: remedy };
     return { ...createFinding(code, severity, { cause, ...fields }), problems };
   });
+}
+
+/**
+ * For people: leaves out that a view is not current, if the notice of its silent source says so already. JSON keeps
+ * both findings, because scripts and alerts use their codes.
+ */
+export function withoutRepeatedNotices(findings: readonly HealthFinding[]): HealthFinding[] {
+  const keyOf = ({ owner, service }: OwnedProblem): string => JSON.stringify([owner.kind, owner.name, service]);
+  const waiting = new Set(
+    findings.flatMap(({ code, problems = [] }) => (code === "source-silent" ? problems.map(keyOf) : [])),
+  );
+  return findings.filter(
+    ({ code, severity, problems = [] }) =>
+      code !== "view-stale" || severity !== "notice" || !problems.every((each) => waiting.has(keyOf(each))),
+  );
 }
 
 function largeLag(table: string, lag: number): HealthFinding[] {

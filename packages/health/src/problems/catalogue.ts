@@ -334,8 +334,8 @@ export const problemKinds = {
   "source-silent": {
     severity: "notice",
     ends: "cause",
-    text: "It waits for a database source that is stopped or cannot reach its database, so its rows are not current.",
-    remedy: "Resume or repair that connector. samsa connect shows its state.",
+    text: "Its rows are not current, because a database source is stopped, was deleted, or cannot read its database.",
+    remedy: "Resume or repair that connector, or add it again. samsa connect shows its state.",
   },
   "row-errors": {
     severity: "notice",

@@ -11,6 +11,8 @@ export interface ProblemOwner {
 
 export interface OwnedProblem extends Problem {
   readonly owner: ProblemOwner;
+  /** What users call the owner, such as `view cities`, if its name is the id of a query. */
+  readonly ownerTitle?: string;
   /** The id of its SQL service, if a server outside the nodes has reported it. */
   readonly service?: string;
 }
@@ -27,6 +29,10 @@ export const problemsPath = "/samsa/problems";
 
 export const ownedBy = (owner: ProblemOwner, problems: readonly Problem[]): OwnedProblem[] =>
   problems.map((problem) => ({ owner, ...problem }));
+
+/** For example `connector shop`, or `view cities`. */
+export const titleOfOwner = ({ owner, ownerTitle }: OwnedProblem): string =>
+  ownerTitle ?? `${owner.kind} ${owner.name}`;
 
 /** The sentences that name the transactions for which the connector waits. */
 export function blockedSourceDetails(problems: readonly OwnedProblem[], connector: string): string[] {

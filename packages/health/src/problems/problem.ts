@@ -39,8 +39,8 @@ export const compareSeverities = (a: Pick<Problem, "severity">, b: Pick<Problem,
   problemSeverities.indexOf(a.severity) - problemSeverities.indexOf(b.severity);
 
 /** Returns one problem for each code and subject, the worst first. */
-export function mergeProblems(problems: Iterable<Problem>): Problem[] {
-  const merged = new Map<string, Problem>();
+export function mergeProblems<Each extends Problem>(problems: Iterable<Each>): Each[] {
+  const merged = new Map<string, Each>();
   for (const problem of problems) {
     const details = new Set([...(merged.get(problemKey(problem))?.details ?? []), ...problem.details]);
     merged.set(problemKey(problem), { ...problem, details: [...details].slice(0, problemDetailsMax) });
@@ -57,3 +57,11 @@ export function canAcknowledge(
 
 export const silentSourceProblem = (connector: string): Problem =>
   createProblem("source-silent", connector, `The connector ${connector} publishes no progress.`);
+
+/** Only a worker knows its connectors. Others notice a deletion by the missing progress topic. */
+export const absentSourceProblem = (connector: string): Problem =>
+  createProblem(
+    "source-silent",
+    connector,
+    `The connector ${connector} was deleted, or has no progress topic any more.`,
+  );

@@ -127,9 +127,10 @@ async function readReports(kafka: Kafka, service: string, deadline: Deadline): P
   const timestamp = Math.max(0, Math.floor(kafka.cluster.world.clock.nowMs()) - sqlReportAgeMsMax);
   const reports = await readEntries(kafka, service, sqlStatusNames.report, timestamp, deadline);
   return reports?.flat().flatMap((json) => {
-    const { owner, code = "other", subject = "", details }: Partial<OwnedProblem> = json ?? {};
+    const { owner, ownerTitle, code = "other", subject = "", details }: Partial<OwnedProblem> = json ?? {};
     if (typeof owner?.name !== "string" || !Array.isArray(details)) return [];
     // Later releases can have other codes.
-    return { owner, service, ...createProblem(isProblemCode(code) ? code : "other", subject, ...details.map(String)) };
+    const problem = createProblem(isProblemCode(code) ? code : "other", subject, ...details.map(String));
+    return { owner, ...(typeof ownerTitle === "string" && { ownerTitle }), service, ...problem };
   });
 }

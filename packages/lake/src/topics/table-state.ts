@@ -77,7 +77,10 @@ export async function buildTableState({
   writer,
   problem: ofCommit,
   isCached = false,
+  ofSources,
 }: {
+  /** Returns the problems of the table's sources. It is called when the table is loaded. */
+  readonly ofSources: () => readonly Problem[];
   readonly isCached?: boolean;
   readonly table: TableSourceTopic & { readonly name: string; readonly listedColumns?: string };
   readonly writer: TableWriter;
@@ -105,7 +108,7 @@ export async function buildTableState({
   const unlisted = version === undefined ? [] : differentColumns(version.metadata, listedColumns);
   const listedWarning = `These columns do not have the types of --columns: ${unlisted.join(", ")}. samsa topics alter ${topic} --table${version && keepsOnlyLatestRows(version.metadata) ? " --latest" : ""}${name === topic ? "" : ` --table-name ${name}`} --replace-table fills the table again from the topic, with these types.`;
   const ofListed = problemIfAny("types-differ", "--columns", [unlisted.length > 0 ? listedWarning : undefined]);
-  const ofRows = version ? tableProblemsOf(version.metadata, ofListed) : [];
+  const ofRows = version ? tableProblemsOf(version.metadata, [...ofListed, ...ofSources()]) : [];
   return {
     name,
     topic,

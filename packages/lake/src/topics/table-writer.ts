@@ -4,7 +4,6 @@
  */
 import { type Kafka, KafkaError } from "@samsa/client";
 import { type Clock, type Logger, type Random, sleep } from "@samsa/env";
-import type { Problem } from "@samsa/health/problems";
 import { initialColumns } from "../columns/schema-evolution.ts";
 import { LakeError } from "../lake-error.ts";
 import { TableMaintenance } from "../maintenance/maintenance.ts";
@@ -35,7 +34,6 @@ import { randomUuid } from "./random-uuid.ts";
 import { RecordAppender } from "./record-appender.ts";
 import { markedAsRecreated } from "./recreated-tables.ts";
 import { emptyReadError, emptyReads, SourceTopicReader } from "./source-topic-reader.ts";
-import { acknowledgementProperties } from "./table-problems.ts";
 import type { TaskLimiter } from "./task-limiter.ts";
 
 export interface TableWriterOptions extends TableSourceTopic {
@@ -200,13 +198,10 @@ export class TableWriter {
   }
 
   /** Rejects like `TableMetadataStore.commit`. */
-  acknowledge(problems: readonly Problem[]): Promise<void> {
+  setProperties(propertiesOf: (metadata: TableMetadata) => Record<string, string>): Promise<void> {
     return this.#exclusively(async () => {
       const version = await this.open();
-      const update = {
-        action: "set-properties",
-        updates: acknowledgementProperties(version.metadata, problems),
-      } as const;
+      const update = { action: "set-properties", updates: propertiesOf(version.metadata) } as const;
       await this.versions.commit(version, { updates: [update], nowMs: this.#clock.nowMs() });
     });
   }

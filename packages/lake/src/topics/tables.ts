@@ -12,6 +12,8 @@ import { type TableSourceTopic, topicOfTable } from "../table/table-metadata.ts"
 import type { TableMetadataStore, TableVersion } from "../table/table-versions.ts";
 import type { ValueReader } from "../values/value-reader.ts";
 import type { CatalogPermissions } from "./permissions.ts";
+import { acknowledgementProperties } from "./table-problems.ts";
+import { TableSources } from "./table-sources.ts";
 import { buildTableState, errorToTableProblem, type TableProblem, type TableState } from "./table-state.ts";
 import { TableWriter } from "./table-writer.ts";
 import { TaskLimiter } from "./task-limiter.ts";
@@ -82,6 +84,7 @@ export class TableService {
   readonly #options: TableServiceOptions;
   readonly #logger: Logger;
   readonly #disks: DiskFullForecast;
+  readonly #sources: TableSources;
   /** By topic: two topics can name the same table, which belongs to one of them. */
   #kept: ReadonlyMap<string, Kept> = new Map();
   #timer: Timer | undefined;
@@ -98,6 +101,7 @@ export class TableService {
       directories: () => options.logDirectories ?? [],
       problem: "Retention waits for a table that cannot be written",
     });
+    this.#sources = new TableSources(options.kafka, this.#logger, () => [...this.#kept.keys()]);
     this.#check();
   }
 
@@ -261,7 +265,7 @@ export class TableService {
         for (const right of ["WRITE", "READ"] as const) await permissions.require(right, this.topicOf(name));
         const kept = this.#find(name);
         const ended = (await this.#stateOf(kept)).problems.filter((problem) => canAcknowledge(problem, filter));
-        if (ended.length > 0) await kept.writer.acknowledge(ended);
+        if (ended.length > 0) await kept.writer.setProperties((metadata) => acknowledgementProperties(metadata, ended));
         return ended;
       },
     };
@@ -270,7 +274,7 @@ export class TableService {
   /** Returns the tables that this node writes, without a request to their store. */
   ledStates(): Promise<readonly TableState[]> {
     const led = [...this.#kept.values()].filter(({ table }) => table.isLed);
-    return Promise.all(led.map((kept) => buildTableState({ ...kept, isCached: true })));
+    return Promise.all(led.map((kept) => this.#buildState(kept, { isCached: true })));
   }
 
   /** Returns undefined if the topic is no table. */
@@ -279,8 +283,17 @@ export class TableService {
     return kept && this.#stateOf(kept);
   }
 
+  async #buildState(kept: Kept, { isCached = false } = {}): Promise<TableState> {
+    await this.#sources.refresh();
+    return buildTableState({
+      ...kept,
+      isCached,
+      ofSources: () => this.#sources.problemsOf(kept.table.topic, kept.writer),
+    });
+  }
+
   async #stateOf(kept: Kept): Promise<TableState> {
-    const state = await buildTableState(kept);
+    const state = await this.#buildState(kept);
     const { forecast } = this.#disks;
     if (state.problem === null || !state.lag || forecast === undefined) return state;
     return { ...state, problem: `${state.problem.replace(/\.$/, "")}. Retention waits for the table: ${forecast}.` };
@@ -336,7 +349,10 @@ export class TableService {
     if (isPolled) kept.polledMs = nowMs;
     if (!table.isLed) return isDue ? this.#report(kept) : undefined;
     if (isDue || (isPolled && (await isUrgent(writer)))) await this.#catchUp(kept);
-    if (kept.problem === undefined) await this.#cleanUp(kept);
+    if (kept.problem !== undefined) return;
+    // The next commit tries again.
+    if (isDue) await this.#sources.remember(table.topic, writer).catch(() => {});
+    await this.#cleanUp(kept);
   }
 
   /**
@@ -362,6 +378,7 @@ export class TableService {
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#timer?.cancel();
+    this.#sources.close();
     const closed = Promise.all(Array.from(this.#kept.values(), ({ writer }) => writer.close()));
     await new Promise<void>((resolve) => {
       const timer = this.#options.world.clock.setTimer(closeMsMax, resolve);

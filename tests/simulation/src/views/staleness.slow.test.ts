@@ -12,8 +12,11 @@ import {
 } from "@samsa/client/internals";
 import { silentLogger } from "@samsa/env";
 import { checkHealth, readClusterState } from "@samsa/health";
+import { FileMetadataStore, jsonOnlyValueReader, TableService } from "@samsa/lake";
 import { listOffsetsRequest } from "@samsa/protocol/messages/list-offsets-request";
 import { StreamsNode } from "../streams/streams-node.ts";
+import { LossyStore } from "../tables/lossy-store.ts";
+import { warehouseIn } from "../tables/simulated-writer.ts";
 import { SqlServers } from "./sql-servers.ts";
 
 const dialect = "SET 'samsa.sql.dialect' = 'postgresql';";
@@ -321,6 +324,45 @@ scenario("a sink of a view is not current while the view is beyond the end of it
   const boundaries = new SourceBoundaries(node.kafka, { logger: silentLogger, changed() {} });
   const ofSink = await fetchCompleteness(node.kafka, boundaries, ["whole"]).finally(() => boundaries.close());
   assert(ofSink.completeMs < deletedMs);
+});
+
+scenario("an Iceberg table is not current while its source is silent or deleted, also behind a view", async (sql) => {
+  const { node, servers } = sql;
+  const { topics } = node.kafka.admin();
+  await servers.execute("one", `${tables} CREATE MATERIALIZED VIEW whole AS ${total};`);
+  await sql.publish();
+  const { world } = node.kafka.cluster;
+  const warehouse = warehouseIn(new LossyStore(node.simulation).from(world.clock));
+  const described = await topics.describe(["t", "u", "whole"]);
+  const start = (): TableService => {
+    const service = new TableService({
+      ...{ world, kafka: node.kafka, values: jsonOnlyValueReader, commitIntervalMs: 10_000, committed() {} },
+      versionsOf: (table) => new FileMetadataStore(warehouse, table),
+    });
+    service.setTopics(described.map(({ name, id = "" }) => ({ name, topic: name, topicId: id, isLed: true })));
+    return service;
+  };
+  let service = start();
+  async function warningsAfter(seconds: number): Promise<string[]> {
+    await node.sleep(1000 * seconds);
+    const states = await service.states({ readable: async (names) => new Set(names) });
+    return states.flatMap(({ name, warnings }) => warnings.map((text) => `${name}: ${text}`));
+  }
+  assert.deepEqual(await warningsAfter(5), []);
+  const silent = "The connector db publishes no progress.";
+  assert.deepEqual(await warningsAfter(20), [`t: ${silent}`, `whole: ${silent}`]);
+  await sql.publish({ kind: "removed", reason: "It is gone." });
+  assert.equal((await warningsAfter(1))[0], "t: It is gone.");
+  await sql.publish();
+  assert.deepEqual(await warningsAfter(1), []);
+  await topics.delete([progressTopic]);
+  await service.close();
+  service = start();
+  assert.match((await warningsAfter(25)).join(), /^t: The connector db was deleted[^:]*$/);
+  // Another producer continues the topic.
+  await sql.put("t", 2, 2);
+  assert.deepEqual(await warningsAfter(25), []);
+  await service.close();
 });
 
 test("a sample of quiet topics lists their offsets once", (t) =>

@@ -2,7 +2,7 @@
 import type { ConsoleContext, TableSummary } from "../context.ts";
 import { visibleTables } from "../platform/visible-tables.ts";
 import { readTableProblems } from "./known-problems.ts";
-import { type Status, statusesOfOwner, statusOf, worstStatus } from "./status.ts";
+import { notCurrent, type Status, statusesOfOwner, statusOf, worstStatus } from "./status.ts";
 
 export interface TableWithStatus extends TableSummary {
   readonly status: Status;
@@ -23,9 +23,11 @@ export async function readTables(context: ConsoleContext): Promise<TableWithStat
   });
 }
 
-function stateOf({ problem, warnings = [], unfitRows }: TableSummary): Status {
+function stateOf({ problem, warnings = [], problems = [], unfitRows }: TableSummary): Status {
   if (problem !== null) return statusOf("failure", "Problem", problem, ...warnings);
   const unfit = `${unfitRows.toLocaleString("en")} row${unfitRows === 1 ? "" : "s"} did not fit the columns.`;
   const reasons = unfitRows > 0 ? [...warnings, unfit] : warnings;
-  return reasons.length > 0 ? statusOf("warning", "Warning", ...reasons) : statusOf("ok", "Healthy");
+  if (reasons.length === 0) return statusOf("ok", "Healthy");
+  const isWaiting = problems.some(({ code }) => code === "source-silent");
+  return statusOf("warning", isWaiting ? notCurrent : "Warning", ...reasons);
 }

@@ -123,6 +123,11 @@ export class QueryCompleteness {
     return this.#epochs.boundaries.silentConnectorsOf(topics);
   }
 
+  /** The connectors from which its tables were imported, and that have no progress topic any more. */
+  get absentConnectors(): string[] {
+    return [...new Set(this.upstreamTopics.flatMap((topic) => this.#epochs.boundaries.absentConnectorOf(topic) ?? []))];
+  }
+
   get inputs(): string[] {
     return sourcesReadByPlan(this.#running.query.plan).map(({ topic }) => topic);
   }

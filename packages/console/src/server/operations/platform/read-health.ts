@@ -1,5 +1,5 @@
 /** The findings of `samsa health`, the servers beside the brokers, and the moves of the balancer. */
-import { checkHealth, readClusterState, type ServerWorkloads } from "@samsa/health";
+import { checkHealth, readClusterState, type ServerWorkloads, withoutRepeatedNotices } from "@samsa/health";
 import { Type } from "typebox";
 import { mayDescribeCluster } from "../../access/may-describe-cluster.ts";
 import { balancerMoves } from "../../cluster/balancer-moves.ts";
@@ -15,7 +15,7 @@ export const readPlatformHealth = cacheRecentResult(async (context) => {
     readClusterState(context.kafka, { onlyPermittedTopics }),
     readWorkloads(context),
   ]);
-  const all = checkHealth(state, workloads);
+  const all = withoutRepeatedNotices(checkHealth(state, workloads));
   // A user's missing permission is no problem of the cluster.
   const findings = all.filter(({ code, cause }) => code !== "check-failed" || !cause.includes("AUTHORIZATION_FAILED"));
   return {

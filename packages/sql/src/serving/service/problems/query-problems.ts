@@ -11,6 +11,7 @@
 import type { SourceFault } from "@samsa/client/internals";
 import { permittedTopics } from "@samsa/client/internals";
 import {
+  absentSourceProblem,
   canAcknowledge,
   createProblem,
   ownedBy,
@@ -56,6 +57,7 @@ export function createQueryProblemSource(
       const state = await visibleState();
       const ofQueries = Array.from(visibleQueries(state), async ([name, running]) => {
         const silent = running?.watch === undefined ? [] : await running.completeness.silentConnectors();
+        const isStale = running?.watch !== undefined && !running.query.replacement && running.completeness.isStale;
         const problems = [
           ...((await running?.diskFailure.listProblems()) ?? []),
           ...shown(
@@ -64,9 +66,13 @@ export function createQueryProblemSource(
             running?.listProblems().map((each) => withReaders(each, name, state)),
           ),
           ...silent.map(silentSourceProblem),
-          ...(running?.watch && !running.query.replacement && running.completeness.isStale ? [staleViewProblem] : []),
+          ...(isStale ? [...running.completeness.absentConnectors.map(absentSourceProblem), staleViewProblem] : []),
         ];
-        return ownedBy({ kind: "query", name }, problems);
+        const ownerTitle = running && titleOfResult(running.target);
+        return ownedBy({ kind: "query", name }, problems).map((each) => ({
+          ...each,
+          ...(ownerTitle && { ownerTitle }),
+        }));
       });
       return [...(await Promise.all(ofQueries)).flat(), ...((await expiringTables?.list(state.catalogue)) ?? [])];
     },
@@ -86,6 +92,12 @@ export function createQueryProblemSource(
       return shown(state, query.id, [...doubts, ...problems.acknowledge(filter)]);
     },
   };
+}
+
+/** Users know a view or a stored table by its name, and any other query by its id. */
+function titleOfResult({ name, stored, view }: DataSource): string | undefined {
+  if (stored !== undefined) return `stored table ${defaultSpelling(name)}`;
+  return view && `view ${defaultSpelling(name)}`;
 }
 
 /** By their ids. They include the copies of stored tables. */

@@ -1,7 +1,7 @@
 /** The findings of `samsa health`, the moves of the balancer, and the servers beside the brokers. */
 
 import { connectorToRepair } from "@samsa/health/finding-command";
-import { canAcknowledge, type OwnedProblem, referencePageOf } from "@samsa/health/problems";
+import { canAcknowledge, type OwnedProblem, referencePageOf, titleOfOwner } from "@samsa/health/problems";
 import { useState } from "react";
 import { Link } from "wouter";
 import { type ApiResult, callApi } from "../../api.ts";
@@ -87,7 +87,8 @@ function RepairButton({ finding }: { readonly finding: Finding }) {
   );
 }
 
-function AcknowledgeButton({ problem: { owner, code } }: { readonly problem: OwnedProblem }) {
+function AcknowledgeButton({ problem }: { readonly problem: OwnedProblem }) {
+  const { owner, code } = problem;
   const [isOpen, setOpen] = useState(false);
   const refresh = useRefresh();
   const { kind, name } = owner;
@@ -101,7 +102,7 @@ function AcknowledgeButton({ problem: { owner, code } }: { readonly problem: Own
       </p>
       {isOpen && (
         <ConfirmChangeDialog
-          title={`Acknowledge ${code} of ${owner.name}?`}
+          title={`Acknowledge ${code} of the ${titleOfOwner(problem)}?`}
           command={["health", "acknowledge", owner.kind, owner.name, "--code", code]}
           action="Acknowledge the problem"
           change={() => callApi("acknowledgeProblems", { kind, name, code })}
