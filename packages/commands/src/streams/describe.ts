@@ -38,7 +38,7 @@ export async function describeApplication(
 ): Promise<void> {
   const status = await fetchApplicationStatus(kafka, id, new Deadline(kafka.cluster.world.clock, options.timeout));
   printResult(terminal, options, status, () => formatStatus(status));
-  for (const note of status.notes) terminal.writeMessage(note);
+  for (const note of [...status.warnings, ...status.notes]) terminal.writeMessage(note);
 }
 
 const progressColumns = {

@@ -3,6 +3,7 @@ import type { Kafka } from "@samsa/client";
 import { type Deadline, eventTimeOfOffset, explainStoppedWriter } from "@samsa/client/internals";
 import type { DescribedOutput, DescribedStep } from "../description/description.ts";
 import { fetchApplication, withoutHiddenTopics } from "./application-group.ts";
+import { describeOfflineTopics } from "./offline-topics.ts";
 import { lookupRefusalOf, storesOf } from "./store-lookup.ts";
 
 export interface InputProgress {
@@ -23,6 +24,8 @@ export interface ApplicationStatus extends InputProgress {
   /** `refusal` is why it has no lookups. */
   readonly stores: readonly { readonly name: string; readonly topic: string | null; readonly refusal: string | null }[];
   readonly outputs: readonly Omit<DescribedOutput, "key">[];
+  /** The topics that it cannot read or write now. */
+  readonly warnings: readonly string[];
   /** Why the watermark stands still, or why steps or outputs are missing. */
   readonly notes: readonly string[];
 }
@@ -62,6 +65,8 @@ export async function fetchApplicationStatus(
     ...(description?.globalTopics ?? []).map((topic) => ({ topic, kind: "global table" })),
     ...application.repartitionTopics.map((topic) => ({ topic, kind: "repartition" })),
   ];
+  const outputs = (description?.outputs ?? []).map(({ topic, role }) => ({ topic, role }));
+  const topics = [...application.changelogs, ...[...inputs, ...outputs].map(({ topic }) => topic)];
   return {
     applicationId,
     state,
@@ -75,7 +80,8 @@ export async function fetchApplicationStatus(
       topic: store.topic ?? null,
       refusal: lookupRefusalOf(store) ?? null,
     })),
-    outputs: (description?.outputs ?? []).map(({ topic, role }) => ({ topic, role })),
+    outputs,
+    warnings: await describeOfflineTopics(kafka, topics, deadline),
     notes: [
       ...application.stoppedWriters.map(explainStoppedWriter),
       ...(description === undefined ? [noDescription] : []),

@@ -216,3 +216,24 @@ test("the same application runs on two temporary nodes at once, each with its ow
   await second.running();
   assert.equal(second.tasks.length, 1);
 });
+
+test("an offline changelog is a warning of its application, and a lookup in its store fails at once", async (t) => {
+  await fill("calls", "ann=1");
+  const builder = newBuilder();
+  builder.stream("calls").groupByKey().count({ store: "counts" });
+  await catchUp("phone", builder);
+  const { warnings } = await fetchApplicationStatus(kafka, "phone", deadline());
+  assert.deepEqual(warnings, []);
+  const topic = "phone-counts-changelog";
+  const { topics } = kafka.admin();
+  const offline = (await topics.describe([topic])).map((each) => ({
+    ...each,
+    partitions: each.partitions?.map((own) => (own.partition === 0 ? own : { ...own, leader: -1 })),
+  }));
+  t.mock.method(Object.getPrototypeOf(topics), "describe", async (names: string[]) =>
+    offline.filter(({ name }) => names.includes(name)),
+  );
+  const message = new RegExp(`${topic} has no leader for 1 of its 2 partitions`);
+  assert.match((await fetchApplicationStatus(kafka, "phone", deadline())).warnings.join(), message);
+  await assert.rejects(lookUp("phone", "counts"), { code: "LEADER_NOT_AVAILABLE", message });
+});

@@ -7,6 +7,7 @@ import { type Deadline, readRanges } from "@samsa/client/internals";
 import type { DescribedStore, KeyFormat } from "../description/description.ts";
 import { bytesToText } from "../description/value-text.ts";
 import { type ApplicationGroup, fetchApplication, withoutHiddenTopics } from "./application-group.ts";
+import { describeOfflineTopics } from "./offline-topics.ts";
 import { type ReadableKey, readKey } from "./readable-key.ts";
 
 export interface StoreLookup {
@@ -65,6 +66,9 @@ export async function lookUpStore(kafka: Kafka, lookup: StoreLookup, deadline: D
   const refusal = lookupRefusalOf(store);
   if (refusal !== undefined) throw new KafkaError("BAD_OPTION", refusal);
   const { topic = "", layout, valueType } = store;
+  const [offline] = await describeOfflineTopics(kafka, [topic], deadline);
+  if (offline !== undefined)
+    throw new KafkaError("LEADER_NOT_AVAILABLE", `The store ${store.name} cannot be read now. ${offline}`);
   const formatOf =
     application.windowedChangelogs.includes(topic) && application.description === undefined
       ? undescribedWindow

@@ -10,7 +10,7 @@ import { PageHeading } from "../../parts/heading.tsx";
 import { ManualLink } from "../../parts/manual-link.tsx";
 import { resourceNameFromUrl } from "../../parts/name-path.ts";
 import { DataFlowNeighbours } from "../../parts/neighbours.tsx";
-import { ReadingNotice } from "../../parts/notices.tsx";
+import { ErrorNotice, ReadingNotice } from "../../parts/notices.tsx";
 import { useApi } from "../../reading.ts";
 import { ScrollableTable } from "../cluster/section.tsx";
 import { GroupStateBadge, groupPagePath } from "../groups/format-group.tsx";
@@ -78,9 +78,12 @@ function About({ status: { state, instances, guarantee } }: { readonly status: S
 }
 
 function Details({ status }: { readonly status: Status }) {
-  const { applicationId, lag, watermark, lateRecords, notes, steps, outputs, stores } = status;
+  const { applicationId, lag, watermark, lateRecords, warnings, notes, steps, outputs, stores } = status;
   return (
     <>
+      {warnings.map((message) => (
+        <ErrorNotice key={message} error={{ message }} />
+      ))}
       <MetricList
         values={{
           Lag: lag === null ? "unknown" : formatRecordCount(lag),

@@ -1,0 +1,18 @@
+/** The topics of an application that have partitions without a leader. Requests for those would wait until they time out. */
+import type { Kafka } from "@samsa/client";
+import type { Deadline } from "@samsa/client/internals";
+
+/** Returns a sentence for each such topic. It leaves out those that are missing, or hidden from the user. */
+export async function describeOfflineTopics(
+  kafka: Kafka,
+  topics: readonly string[],
+  deadline: Deadline,
+): Promise<string[]> {
+  if (topics.length === 0) return [];
+  const described = await kafka.admin().topics.describe([...new Set(topics)], deadline.remaining);
+  return described.flatMap(({ name, partitions = [] }) => {
+    const offline = partitions.filter(({ leader }) => leader < 0).length;
+    if (offline === 0) return [];
+    return `The topic ${name} has no leader for ${offline} of its ${partitions.length} partitions. samsa health names the cause.`;
+  });
+}
