@@ -38,8 +38,8 @@ test("the cluster page describes a single node with its controller, replicas and
   const { directories, missing } = await describeDirectories.handle(context, {});
   assert.deepEqual(missing, []);
   assert.deepEqual(
-    directories.map(({ broker, path }) => ({ broker, path })),
-    [{ broker: 1, path: node.directory }],
+    directories.map(({ node, path }) => ({ node, path })),
+    [{ node: 1, path: node.directory }],
   );
   assert((directories[0]?.volume?.totalBytes ?? 0) > (directories[0]?.volume?.usableBytes ?? 0));
   assert.deepEqual(await listReassignments.handle(context, {}), []);

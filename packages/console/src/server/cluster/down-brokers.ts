@@ -20,7 +20,7 @@ export const readBrokers = cacheRecentResult(
   briefly,
 );
 
-const readDownBrokerIds = async (context: ConsoleContext): Promise<number[]> =>
+export const readDownBrokerIds = async (context: ConsoleContext): Promise<number[]> =>
   (await readBrokers(context)).filter(({ status }) => status !== "up").map(({ id }) => id);
 
 /** It is false if the user may not ask, or if the cluster has no API for it. */

@@ -1,9 +1,18 @@
 /** The description of the cluster that several views share, reloaded every few seconds. */
 import type { ApiResult } from "../api.ts";
-import { type Reading, useApi } from "../reading.ts";
+import { type ApiReading, useApi } from "../reading.ts";
 
 const refreshMs = 5000;
 
-export function useCluster(): Reading<ApiResult<"describeCluster">> {
-  return useApi("describeCluster", {}, { refreshMs });
+interface ClusterOptions {
+  /** By default the reloading never ends. */
+  readonly reloadsWhile?: (last: ApiResult<"describeCluster">) => boolean;
+}
+
+export function useCluster({ reloadsWhile = () => true }: ClusterOptions = {}): ApiReading<"describeCluster"> {
+  return useApi(
+    "describeCluster",
+    {},
+    { refreshMs: (last) => (last === undefined || reloadsWhile(last)) && refreshMs },
+  );
 }

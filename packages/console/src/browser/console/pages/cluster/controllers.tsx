@@ -1,4 +1,4 @@
-/** The controllers: the leader, and the lag of the other controllers and the brokers in the metadata log. */
+/** The controllers: the leader, and the lag of the other nodes in the metadata log. */
 
 import { formatCount, formatDuration } from "../../../look/format.ts";
 import type { ApiResult } from "../../api.ts";
@@ -72,9 +72,9 @@ export function NoControllerSection() {
   );
 }
 
-function State({ replica: { role, behindForMs } }: { readonly replica: Replica }) {
-  if (role === "leader" || (behindForMs !== null && behindForMs < lateMs))
-    return <span className="mark good">Up to date</span>;
+function State({ replica: { isOffline, behindForMs } }: { readonly replica: Replica }) {
+  if (isOffline) return <span className="mark bad">Offline</span>;
+  if (behindForMs !== null && behindForMs < lateMs) return <span className="mark good">Up to date</span>;
   return (
     <span className="mark bad">
       {behindForMs === null ? "Never caught up" : `Behind for ${formatDuration(behindForMs)}`}

@@ -1,5 +1,6 @@
-/** The log directories of the brokers, and the disk usage of their volumes. */
+/** The log directories of the nodes, and the disk usage of their volumes. */
 
+import { describeBroker, nodeOfBroker } from "@samsa/metadata/node-brokers";
 import { Link } from "wouter";
 import { formatBytes, formatCount } from "../../../look/format.ts";
 import type { ApiResult } from "../../api.ts";
@@ -14,13 +15,15 @@ const refreshMs = 15_000;
 const nearlyFull = 0.85;
 
 interface DirectoriesProps {
-  /** Shows only the directories of this broker. */
-  readonly broker?: number;
+  /** Shows only the directories of this node. */
+  readonly node?: number;
   /** Brokers that are down, so their directories are unknown. */
   readonly absent?: readonly number[];
 }
 
-export function LogDirectoriesSection({ broker, absent = [] }: DirectoriesProps) {
+export function LogDirectoriesSection({ node, absent = [] }: DirectoriesProps) {
+  // A node that is down stands for its further cores.
+  const unknown = absent.filter((id) => nodeOfBroker(id) === id || !absent.includes(nodeOfBroker(id)));
   const reading = useApi("describeDirectories", {}, { refreshMs });
   return (
     <PageSection title="Disks" what="the directories" reading={reading}>
@@ -32,7 +35,7 @@ export function LogDirectoriesSection({ broker, absent = [] }: DirectoriesProps)
           <ScrollableTable label="Log directories">
             <thead>
               <tr>
-                {broker === undefined && <th>Broker</th>}
+                {node === undefined && <th>Node</th>}
                 <th>Directory</th>
                 <th className="amount">Replicas</th>
                 <th className="amount">Size</th>
@@ -41,10 +44,10 @@ export function LogDirectoriesSection({ broker, absent = [] }: DirectoriesProps)
             </thead>
             <tbody>
               {directories
-                .filter((each) => broker === undefined || each.broker === broker)
+                .filter((each) => node === undefined || each.node === node)
                 .map((directory) => (
-                  <tr key={`${directory.broker} ${directory.path}`}>
-                    {broker === undefined && <th scope="row">{directory.broker}</th>}
+                  <tr key={`${directory.node} ${directory.path}`}>
+                    {node === undefined && <th scope="row">{directory.node}</th>}
                     <td>
                       <code>{directory.path}</code>{" "}
                       {directory.isCordoned && <span className="mark warn">Cordoned: gets no new replicas</span>}
@@ -63,10 +66,8 @@ export function LogDirectoriesSection({ broker, absent = [] }: DirectoriesProps)
           <p className="below">
             <Link href="/topics?sort=size&internal">Show the largest topics</Link>
           </p>
-          {absent.length > 0 && (
-            <p className="quiet">
-              No disk information is available for {absent.length === 1 ? "broker" : "brokers"} {absent.join(", ")}.
-            </p>
+          {unknown.length > 0 && (
+            <p className="quiet">No disk information is available for {unknown.map(describeBroker).join(", ")}.</p>
           )}
         </>
       )}
