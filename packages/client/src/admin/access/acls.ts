@@ -1,4 +1,6 @@
 /** `admin.acls`: access control lists, with Kafka's own names. */
+
+import { errorCode } from "@samsa/protocol";
 import {
   type AclResourceType,
   aclAnyCode,
@@ -55,6 +57,10 @@ export type AclToCreate = Omit<Acl, "patternType" | "host" | "permissionType"> &
 export type AclFilter = Partial<Omit<Acl, "patternType">> & { readonly patternType?: Acl["patternType"] | "MATCH" };
 
 const listApi = { request: describeAclsRequest, response: describeAclsResponse };
+/** The brokers' own message has no remedy. */
+const rangesNeedUpgrade =
+  "An address range needs the feature level of Kafka 4.4. Add an ACL for each address, or raise the level for good with samsa features upgrade --metadata 4.4";
+
 const createApi = { request: createAclsRequest, response: createAclsResponse };
 const deleteApi = { request: deleteAclsRequest, response: deleteAclsResponse };
 
@@ -112,9 +118,12 @@ export class AclsAdmin {
         })),
       }),
     });
-    return whole.map((acl, index) =>
-      errorCodeToOutcome(acl, results[index] ?? missingResponseItemError, "creating an ACL", () => ({}), "ALTER"),
-    );
+    return whole.map((acl, index) => {
+      const result = results[index] ?? missingResponseItemError;
+      const isEarlyRange = result.errorCode === errorCode.UNSUPPORTED_VERSION && acl.host.includes("/");
+      const explained = isEarlyRange ? { ...result, errorMessage: rangesNeedUpgrade } : result;
+      return errorCodeToOutcome(acl, explained, "creating an ACL", () => ({}), "ALTER");
+    });
   }
 
   /** Deletes all rules that match one of the filters. */

@@ -69,3 +69,10 @@ test("without an authorizer, the permission check allows everything", async () =
   assert.equal((await explainAccess.handle(open.context, query)).because, "no-authorizer");
   assert.equal(await listRules.handle(open.context, {}), null);
 });
+
+test("several ACLs for an address range are refused with one error, which has the remedy", async () => {
+  const rule = { ...allowed, principal: "User:ann", host: "10.0.0.0/8" };
+  const errors = await addRules.handle(running.context, { rules: [rule, { ...rule, operation: "DESCRIBE" }] });
+  assert.equal(errors.length, 1);
+  assert.match(errors[0]?.message ?? "", /each address.*samsa features upgrade --metadata 4\.4/);
+});
