@@ -29,7 +29,11 @@ export async function readDataFlowEdges(
   topics: readonly DataFlowTopic[],
   processors: readonly DataFlowProcessor[],
 ): Promise<DataFlowEdge[]> {
-  const edges = await countEdges(context.admin, topics, processors);
+  // The offsets of a topic stand still while it is offline, which is neither a rate of 0 nor the end of a lag.
+  const offline = new Set(topics.filter((topic) => !isOnline(topic)).map(({ name }) => name));
+  const edges = (await countEdges(context.admin, topics, processors)).map((edge) =>
+    offline.has(edge.topic) ? { ...edge, counter: null, lag: edge.lag || null } : edge,
+  );
   const rates = ratesOfLogins.getOrInsertComputed(context, () => new DataFlowRateTracker());
   const keyOf = ({ from, to, topic }: CountedEdge): string => `${from} ${to} ${topic}`;
   const counters = edges.flatMap((edge) => (edge.counter === null ? [] : [[keyOf(edge), edge.counter] as const]));
@@ -95,6 +99,8 @@ async function countEdges(
   ]);
 }
 
+const isOnline = ({ partitions }: ListedTopic): boolean => partitions.every(({ leader }) => leader >= 0);
+
 export function ledPartitions(topics: readonly ListedTopic[]): TopicPartition[] {
   return topics.flatMap(({ name: topic, partitions }) =>
     partitions.filter(({ leader }) => leader >= 0).map(({ partition }) => ({ topic, partition })),
@@ -103,7 +109,7 @@ export function ledPartitions(topics: readonly ListedTopic[]): TopicPartition[] 
 
 /** All offsets so far. A topic has none if the end of one of its partitions is unknown. */
 async function readLogs(admin: Admin, topics: readonly ListedTopic[]): Promise<OffsetRange[]> {
-  const partitions = ledPartitions(topics.filter((topic) => topic.partitions.every(({ leader }) => leader >= 0)));
+  const partitions = ledPartitions(topics.filter(isOnline));
   const ends = partitions.length === 0 ? [] : await admin.records.offsets(partitions, "latest");
   const unknown = new Set(ends.filter(({ offset }) => offset === undefined).map(({ topic }) => topic));
   return ends

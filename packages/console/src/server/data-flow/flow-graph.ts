@@ -26,7 +26,7 @@ export interface DataFlowNode {
 export interface DataFlowEdge {
   readonly from: string;
   readonly to: string;
-  /** Null until it is measured, and for a topic with several writers. */
+  /** Null until it is measured, and for a topic that is offline or has several writers. */
   readonly recordsPerSecond: number | null;
   /** Set if the topic was not read, so that its transaction markers could not be left out of the rate. */
   readonly mayIncludeMarkers?: true;

@@ -119,6 +119,10 @@ async function readProcessors(context: ConsoleContext, notify: (reason: string) 
     fetchApplications(context.kafka, deadline, streamsGroups),
   );
   const descriptions = new Map(described.map(({ applicationId, description }) => [applicationId, description]));
+  const ownTopics = Map.groupBy(all, ({ name }) => {
+    const owner = owners.get(name);
+    return owner?.kind === "application" ? owner.name : undefined;
+  });
   return {
     topics,
     queries,
@@ -127,6 +131,7 @@ async function readProcessors(context: ConsoleContext, notify: (reason: string) 
       const { outputs = [], globalTopics = [] } = descriptions.get(each.name) ?? {};
       return {
         ...each,
+        problem: offlineProblem(ownTopics.get(each.name) ?? []) ?? each.problem,
         inputs: new Map([
           ...globalTopics.map((topic) => [topic, { position: null, lag: null }] as const),
           ...each.inputs,

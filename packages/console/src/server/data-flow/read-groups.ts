@@ -5,6 +5,7 @@ import { errorMessageOf, httpStatusForError } from "../failure.ts";
 import { describeGroupOfAnyType } from "../groups/describe-any-group.ts";
 import { findFinishedGroups, type GroupPosition } from "../groups/finished-groups.ts";
 import { fetchShareGroupPositions } from "../groups/group-positions.ts";
+import { withoutDeletedRecords } from "../groups/without-deleted-records.ts";
 
 /** Groups with members come first. */
 const groupsMax = 5000;
@@ -61,12 +62,20 @@ export async function readGroups(
   // DESCRIBE on the cluster lists all groups. Those that the user may not describe are not missing for them.
   const failed = committed.find(({ error }) => error !== undefined && httpStatusForError(error) !== 403)?.error;
   if (failed !== undefined) notify(errorMessageOf(failed));
-  const positionsOf = (groupId: string): readonly GroupPosition[] => positions.get(groupId) ?? [];
+  const unread = await withoutDeletedRecords(admin, [...positions.values()]);
+  const unreadById = new Map(Array.from(positions.keys(), (groupId, index) => [groupId, unread[index]]));
+  const positionsOf = (groupId: string): readonly GroupPosition[] => unreadById.get(groupId) ?? [];
   const stopped = chosen.filter(({ hasMembers, isShared }) => !hasMembers && !isShared);
   const finished = await findFinishedGroups(context, new Map(stopped.map(({ groupId: id }) => [id, positionsOf(id)])));
   return chosen.map((group) => {
     const own = positionsOf(group.groupId);
-    const topics = progressByTopic(finished.has(group.groupId) ? own.map((each) => ({ ...each, lag: 0 })) : own);
+    // The rate follows the committed offsets, because retention is no reading.
+    const topics = progressByTopic(
+      (positions.get(group.groupId) ?? []).map((each, index) => ({
+        ...each,
+        lag: finished.has(group.groupId) ? 0 : own[index]?.lag,
+      })),
+    );
     return { ...group, topics };
   });
 }

@@ -1,8 +1,10 @@
-/** The overview's groups while the end of a partition is unknown, and afterwards. */
+/** The overview's groups while the end of a partition is unknown, and after their unread records were deleted. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { KafkaError } from "@samsa/client";
+import { readGroups } from "../data-flow/read-groups.ts";
 import { startConsoleTestNode } from "../testing/console-node.ts";
+import { TopicGroupOffsets } from "../topic-log/topic-group-offsets.ts";
 import { LaggingGroupMonitor } from "./lagging-group-monitor.ts";
 
 test("a partition that returns after an outage does not make a stopped group look as if it were reading", async (t) => {
@@ -43,4 +45,31 @@ test("a partition that returns after an outage does not make a stopped group loo
     ],
   );
   assert.deepEqual([partial[0]?.trouble, whole[0]?.trouble, missing], [error.message, null, [error.message]]);
+});
+
+test("the overview, the data flow and a topic's page count only the unread records that still exist", async () => {
+  await using running = await startConsoleTestNode({ topics: { orders: 1 } });
+  const { context } = running;
+  const { kafka, admin } = context;
+  const log = { topic: "orders", partition: 0 };
+  const producer = kafka.producer();
+  await Promise.all(Array.from({ length: 50 }, () => producer.send("orders", { value: "paid" })));
+  await admin.groups.alterOffsets("billing", [{ ...log, offset: 4 }]);
+  for (const start of [30, 50]) {
+    const lag = 50 - start;
+    await admin.records.delete([{ ...log, offset: start }]);
+    const { late } = await new LaggingGroupMonitor(context).look();
+    assert.deepEqual(
+      late.map((group) => group.lag),
+      lag === 0 ? [] : [lag],
+    );
+    const [group] = await readGroups(context, assert.fail);
+    assert.deepEqual(group?.topics.get("orders"), { position: 4, lag });
+    const offsets = new TopicGroupOffsets(context, "orders");
+    await offsets.step([0]);
+    assert.equal(
+      offsets.groupsAt([{ partition: 0, leader: 1, start, end: 50, highWatermark: 50 }]).groups[0]?.lag,
+      lag,
+    );
+  }
 });

@@ -12,6 +12,7 @@ import { findFinishedGroups } from "./finished-groups.ts";
 import { type GroupLag, sumPartitionLags } from "./group-lag.ts";
 import { fetchShareGroupPositions } from "./group-positions.ts";
 import { forecastLag, type LagForecast, OffsetTrend } from "./rates.ts";
+import { withoutDeletedRecords } from "./without-deleted-records.ts";
 
 /** Groups that one look measures. */
 const groupsOfLookMax = 2000;
@@ -121,8 +122,13 @@ export class LaggingGroupMonitor {
 
   async #measure(names: readonly string[]): Promise<void> {
     if (names.length === 0) return;
-    for (const { groupId, offsets = [], error } of await this.#admin.groups.offsetsOf(names))
-      this.#note(groupId, offsets, error);
+    const groups = await this.#admin.groups.offsetsOf(names);
+    const unread = await withoutDeletedRecords(
+      this.#admin,
+      groups.map(({ offsets = [] }) => offsets),
+    );
+    for (const [index, { groupId, offsets = [], error }] of groups.entries())
+      this.#note(groupId, offsets, error, unread[index]);
   }
 
   async #measureShared(names: readonly string[]): Promise<void> {
@@ -143,14 +149,15 @@ export class LaggingGroupMonitor {
     );
   }
 
-  #note(name: string, positions: readonly Position[], groupError?: KafkaError): void {
+  /** The trend follows the committed offsets, because retention is no reading. The rest follows `positions`. */
+  #note(name: string, committed: readonly Position[], groupError?: KafkaError, positions = committed): void {
     const error = groupError ?? positions.find((each) => each.error !== undefined)?.error;
     const before = this.#watched.get(name);
     // The sums jump when a partition returns, which would look like records that were read.
     const trend = before !== undefined && before.error === undefined ? before.trend : new OffsetTrend();
     const atMs = this.#clock.monotonicMs();
     const sum = { atMs, offset: 0, endOffset: 0 };
-    for (const { endOffset, lag } of positions) {
+    for (const { endOffset, lag } of committed) {
       sum.offset += (endOffset ?? 0) - (lag ?? 0);
       sum.endOffset += endOffset ?? 0;
     }

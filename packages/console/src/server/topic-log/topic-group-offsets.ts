@@ -23,7 +23,7 @@ const groupsShownMax = 50;
 export interface TopicConsumerGroup {
   readonly groupId: string;
   readonly state: string;
-  /** The number of unread records in all partitions with a committed offset. */
+  /** The number of unread records in all partitions with a committed offset, without those that were deleted. */
   readonly lag: number;
   readonly cursors: readonly { readonly partition: number; readonly offset: number; readonly lag: number }[];
 }
@@ -88,17 +88,16 @@ export class TopicGroupOffsets {
   }
 
   groupsAt(ends: readonly PartitionOffsetBounds[]): TopicConsumerGroups {
-    const endOf = new Map(ends.map(({ partition, highWatermark }) => [partition, highWatermark]));
+    const boundsOf = new Map(ends.map((bounds) => [bounds.partition, bounds]));
     const survey = this.#survey;
     const readers = survey.readersOf(this.#topic);
     const groups = readers.flatMap(({ groupId, state }): TopicConsumerGroup[] => {
       const entry = this.#entries.get(groupId);
       if (entry === undefined || entry.offsets.size === 0) return [];
-      const cursors = Array.from(entry.offsets, ([partition, { offset, lag }]) => ({
-        partition,
-        offset,
-        lag: lag ?? Math.max(0, (endOf.get(partition) ?? -1) - offset),
-      }));
+      const cursors = Array.from(entry.offsets, ([partition, { offset, lag }]) => {
+        const { start = 0, highWatermark = -1 } = boundsOf.get(partition) ?? {};
+        return { partition, offset, lag: lag ?? Math.max(0, highWatermark - Math.max(start, offset)) };
+      });
       return [{ groupId, state, cursors, lag: cursors.reduce((sum, { lag }) => sum + lag, 0) }];
     });
     const isIdle = ({ state }: TopicConsumerGroup): number => (state === "Empty" || state === "Dead" ? 1 : 0);
