@@ -77,6 +77,7 @@ test("a frozen database is a problem of its connector, and the tables and views 
       "/connectors/shop-postgresql": /Not current/,
       "/": /The connector shop is not current/,
       "/views": /cities\s*Not current.*orders\s*Not current/,
+      "/tables": /orders\s*Not current.*The connector shop/,
       "/views/orders": /Not current.*Complete up to\s*\d.* ago/,
       "/flow": /Stored table\s*\d[^A-Z]* ago/,
     });
@@ -160,13 +161,13 @@ test("the group that holds the delayed jobs of a healthy queue has no warning", 
   assert.equal(await page.locator("main .notice.warning, main .mark.warn").count(), 0);
 });
 
-test("a stopped database is a problem on every page, and a sink is not current once its source is deleted", async () => {
+test("a stopped database is a problem on every page, and no copy is current once its source is deleted", async () => {
   await postgres.kill();
   await expectOnPages({
     "/connectors": /shop\s*(Retrying|Not current)/,
     "/connectors/shop-postgresql": /Not current.*[Tt]he connector shop/,
     "/views/ids": /State\s*Not current/,
-    "/tables": /orders/,
+    "/tables": /orders\s*Not current/,
     "/flow": /View\s*\d[^A-Z]* ago\s*ids/,
   });
   await postgres.start();
@@ -175,6 +176,10 @@ test("a stopped database is a problem on every page, and a sink is not current o
   await expectOnPages({
     "/connectors": /shop-postgresql\s*Not current.*The connector shop was deleted/,
     "/flow": /Not current PostgreSQL shop-postgresql/,
-    "/": /The connector shop was deleted/,
+    "/tables": /orders\s*Not current.*The connector shop was deleted/,
+    "/views/ids": /The connector shop was deleted.*State\s*Not current.*not known to be current\./,
+    "/": /The view ids: .*The connector shop was deleted/,
   });
+  assert.equal(await page.locator(".findings li", { hasText: "The view ids" }).count(), 1);
+  await expectOnPages({ "/live-queries": /No live queries/, "/cluster/7": /There is no such broker/ });
 });

@@ -17,4 +17,11 @@ export type { SchemaRegistry } from "./schema-registry.ts";
 export { type ConsoleServerOptions, createConsoleServer } from "./server.ts";
 export type { SessionAction, SessionExchange, SessionLogin } from "./sign-in/cluster-sessions.ts";
 export type { IdentityProviderSettings } from "./sign-in/identity-provider.ts";
-export type { PersistentQuerySummary, SqlLiveQueries, SqlOutput, SqlRunOptions, SqlServer } from "./sql-server.ts";
+export {
+  type PersistentQuerySummary,
+  previewLabel,
+  type SqlLiveQueries,
+  type SqlOutput,
+  type SqlRunOptions,
+  type SqlServer,
+} from "./sql-server.ts";

@@ -105,6 +105,9 @@ interface SqlLiveStatement {
   readonly recent: Readonly<Record<Measurement, Spread>>;
 }
 
+/** The name under which SQL servers list the live queries of `followRows`. */
+export const previewLabel = "a preview in Samsa's console";
+
 export interface ViewRowsQuery {
   readonly view: string;
   readonly columns: readonly string[];

@@ -25,7 +25,7 @@ const operations: ReadonlyMap<unknown, RowChangeDto["operation"]> = new Map([
   ["t", "truncate"],
 ]);
 const eventBytesMax = 256 * 1024;
-const fieldsMax = 200;
+export const fieldsMax = 200;
 const valueLengthMax = 200;
 /** PostgreSQL does not send a large value that an update leaves unchanged. */
 const unavailableValue = printJson(defaultUnavailablePlaceholder);
@@ -63,19 +63,21 @@ export function withRowFields(json: unknown): unknown {
   return event === undefined ? json : { ...(event.after ?? event.before), ...(json as PlainObject) };
 }
 
-export function formatRowFields(row: PlainObject, before?: PlainObject): RowFieldDto[] {
-  const cut = (text: string): string => (text.length > valueLengthMax ? `${text.slice(0, valueLengthMax)}…` : text);
+export const shortened = (text: string): string =>
+  text.length > valueLengthMax ? `${text.slice(0, valueLengthMax)}…` : text;
+
+function formatRowFields(row: PlainObject, before?: PlainObject): RowFieldDto[] {
   return Object.entries(row)
     .slice(0, fieldsMax)
     .map(([name, field]) => {
       const value = printJson(field);
       const old = before !== undefined && Object.hasOwn(before, name) ? printJson(before[name]) : value;
       const isChanged = old !== value && old !== unavailableValue && value !== unavailableValue;
-      return { name: cut(name), value: cut(value), ...(isChanged && { before: cut(old) }) };
+      return { name: shortened(name), value: shortened(value), ...(isChanged && { before: shortened(old) }) };
     });
 }
 
-function parseChangeEvent(value: Buffer | string | null): ChangeEvent | undefined {
+export function parseChangeEvent(value: Buffer | string | null): ChangeEvent | undefined {
   if (value === null || value.length > eventBytesMax || !value.includes('"op"')) return undefined;
   return changeEventOf(parseJsonWithBigints(value.toString()));
 }

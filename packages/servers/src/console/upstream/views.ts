@@ -3,7 +3,7 @@
 import { once } from "node:events";
 import { StartError } from "@samsa/commands/calling";
 import type { SqlRestClient } from "@samsa/commands/sql-service";
-import type { SqlLiveQueries, SqlServer } from "@samsa/console/server";
+import { previewLabel, type SqlLiveQueries, type SqlServer } from "@samsa/console/server";
 import { quoteIdentifier } from "@samsa/env";
 import type { SourceDescriptions } from "@samsa/sql/entities";
 import { HttpSource, realTimers } from "@samsa/sql/live-internals";
@@ -51,7 +51,7 @@ export function createViewClient(
         Math.random,
       );
       if (!isLive) return listener({ rows: (await source.read(query, false, signal)).rows.map(cellsOf) });
-      const stop = source.follow(query, (update) =>
+      const stop = source.follow({ ...query, label: previewLabel }, (update) =>
         listener("error" in update ? { error: update.message } : { rows: update.rows.map(cellsOf) }),
       );
       if (!signal.aborted) await once(signal, "abort");

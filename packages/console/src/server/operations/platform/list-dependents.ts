@@ -5,7 +5,7 @@ import { readClusterDataFlow } from "../../data-flow/read-flow.ts";
 import { defineApiOperation } from "../../operation.ts";
 
 /** The others are only counted. */
-const dependentsMax = 20;
+const dependentsMax = 1000;
 
 export const listDependents = defineApiOperation({
   access: "read",

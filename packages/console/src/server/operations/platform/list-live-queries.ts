@@ -1,7 +1,7 @@
-/** The live queries of the SQL servers that match a search, those with findings first. They have no values. */
+/** The live queries of applications that match a search, those with findings first. They have no values. */
 import { Type } from "typebox";
 import { defineApiOperation } from "../../operation.ts";
-import { requireSqlServer, type SqlLiveQueries } from "../../sql-server.ts";
+import { previewLabel, requireSqlServer, type SqlLiveQueries } from "../../sql-server.ts";
 
 type Statement = SqlLiveQueries["queries"][number];
 
@@ -12,7 +12,8 @@ export const listLiveQueries = defineApiOperation({
   input: Type.Object({ find: Type.Optional(Type.String()) }),
   needs: () => ({ cluster: ["Alter"] }),
   async handle(context, { find = "" }) {
-    const { queries, missingServers } = await requireSqlServer(context).liveQueries();
+    const { queries: all, missingServers } = await requireSqlServer(context).liveQueries();
+    const queries = all.filter(({ names }) => !names.includes(previewLabel));
     const words = find.toLowerCase().split(/\s+/).filter(Boolean);
     const has = (texts: readonly string[]): boolean =>
       words.every((word) => texts.join(" ").toLowerCase().includes(word));

@@ -3,6 +3,7 @@ import { type RefObject, useEffect, useMemo, useRef, useState } from "react";
 import { Link } from "wouter";
 import type { DataFlowEdge, DataFlowGraph, DataFlowNode } from "../../../../server/data-flow/flow-graph.ts";
 import { formatCount, formatDuration } from "../../../look/format.ts";
+import { BreakableName } from "../../parts/breakable-name.tsx";
 import { flowNodePath, flowNodeTitle, ProblemBadge } from "../../parts/flow-nodes.tsx";
 import { type DataFlowLayout, flowEdgeKey, flowNodeSize } from "./flow-layout.ts";
 import { createPartLayout, legibleZoom, splitIntoParts } from "./flow-parts.ts";
@@ -127,7 +128,9 @@ function FlowPart({ nodes, edges, matches, layout, zoom }: FlowPartProps) {
           <span className="flow-kind">
             <span className="flow-title">{flowNodeTitle(node)}</span> <NodeState node={node} />
           </span>{" "}
-          <span className="flow-name">{node.name}</span>
+          <span className="flow-name">
+            <BreakableName name={node.name} />
+          </span>
         </Link>
       ))}
     </div>

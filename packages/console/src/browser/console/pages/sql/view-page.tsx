@@ -5,6 +5,7 @@ import { Link } from "wouter";
 import { formatCount, formatDuration } from "../../../look/format.ts";
 import type { ApiResult } from "../../api.ts";
 import { useFeed } from "../../live.ts";
+import { BreakableName } from "../../parts/breakable-name.tsx";
 import { MetricList } from "../../parts/figures.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
 import { resourceNameFromUrl } from "../../parts/name-path.ts";
@@ -179,10 +180,17 @@ function Rows({ view }: ViewProps) {
       </section>
       <p className="quiet small">
         {length > rowsMax ? `${rowsMax} of its rows` : `${length} ${length === 1 ? "row" : "rows"}`}
-        {isLive ? ", live." : ", read once: a view in stages has no live queries."}
+        {describeFreshness(view)}
       </p>
     </>
   );
+}
+
+/** A live query also follows a view that gets no more changes. */
+function describeFreshness({ hasLiveQueries, status, completeAgoMs }: ViewProps["view"]): string {
+  if (!hasLiveQueries) return ", read once: a view in stages has no live queries.";
+  const isCurrent = status.severity === "ok" || (completeAgoMs !== null && completeAgoMs < currentMs);
+  return isCurrent ? ", live." : ", not known to be current.";
 }
 
 function Structure({ view: { name: source, columns, indexes, topic, liveQueryCount } }: ViewProps) {
@@ -217,7 +225,7 @@ function Structure({ view: { name: source, columns, indexes, topic, liveQueryCou
             <Link href={`/live-queries?find=${encodeURIComponent(source)}`}>
               {formatCount(liveQueryCount)} live {liveQueryCount === 1 ? "query" : "queries"}
             </Link>{" "}
-            <span className="quiet">including the console's</span>
+            <span className="quiet">including the console's previews</span>
           </li>
         </ul>
       </Part>
@@ -243,7 +251,10 @@ function Plan({ view }: ViewProps) {
           style={style}
           title={state ? `${text}\nIt keeps ${state.keeps}: ${state.size}` : text}
         >
-          <span className="flow-name">{text}</span> <span className="flow-kind">{state?.size ?? "no state"}</span>
+          <span className="flow-name">
+            <BreakableName name={text} />
+          </span>{" "}
+          <span className="flow-kind">{state?.size ?? "no state"}</span>
         </div>
       )}
     </GraphPicture>

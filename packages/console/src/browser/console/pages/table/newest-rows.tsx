@@ -28,7 +28,9 @@ export function NewestRows({ topic, isLatest }: { readonly topic: string; readon
             // biome-ignore lint/suspicious/noArrayIndexKey: rows may be equal, and have no state
             <tr key={at}>
               {names.map((name) => (
-                <td key={name}>{row.find((field) => field.name === name)?.value}</td>
+                <td key={name}>
+                  {row.find((cell) => cell.name === name)?.text ?? <span className="quiet">NULL</span>}
+                </td>
               ))}
             </tr>
           ))}

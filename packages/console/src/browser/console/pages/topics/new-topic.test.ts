@@ -35,6 +35,10 @@ test("the new topic form accepts durations and sizes with units", () => {
 
 test("the new topic form reports invalid input", () => {
   for (const keeps of ["3", "3600", "soon"]) assert.match(parseNewTopicForm({ ...empty, keeps }).problem ?? "", /unit/);
+  for (const settings of ["retention.ms=30", "a=b\nretention.bytes = 5", "local.retention.ms=30", "retention.ms=soon"])
+    assert.match(parseNewTopicForm({ ...empty, settings }).problem ?? "", /unit/, settings);
+  assert.match(parseNewTopicForm({ ...empty, keeps: "3 days", settings: "retention.ms=1 h" }).problem ?? "", /twice/);
+  assert.equal(parseNewTopicForm({ ...empty, settings: "retention.ms=30 ms\nretention.bytes=-1" }).problem, undefined);
   assert.match(parseNewTopicForm({ ...empty, name: "my orders" }).problem ?? "", /name/);
   assert.match(parseNewTopicForm({ ...empty, partitions: "many" }).problem ?? "", /whole numbers/);
   assert.match(parseNewTopicForm({ ...empty, settings: "retention" }).problem ?? "", /not a setting/);

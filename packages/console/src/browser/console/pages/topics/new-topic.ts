@@ -26,11 +26,10 @@ export function parseNewTopicForm({ name, partitions, replicas, keeps, settings 
   const lines = settings.split("\n").filter((line) => line.trim() !== "");
   const written = lines.map((line) => {
     const equals = line.indexOf("=");
-    const key = line.slice(0, Math.max(0, equals)).trim();
-    return [key, parseSettingValue(key, line.slice(equals + 1).trim())] as const;
+    return [line.slice(0, Math.max(0, equals)).trim(), line.slice(equals + 1).trim()] as const;
   });
-  const retention = parseSettingValue("retention.ms", keeps.trim());
-  const pairs = [...(retention === "" ? [] : [["retention.ms", retention] as const]), ...written];
+  const texts = [...(keeps.trim() === "" ? [] : [["retention.ms", keeps.trim()] as const]), ...written];
+  const pairs = texts.map(([key, text]) => [key, parseSettingValue(key, text)] as const);
   const wrong = lines.find((_, index) => written[index]?.[0] === "");
   const counts = {
     ...(partitions.trim() !== "" && { partitions: Number(partitions) }),
@@ -44,11 +43,22 @@ export function parseNewTopicForm({ name, partitions, replicas, keeps, settings 
       ...(replicas.trim() === "" ? [] : ["--replication-factor", replicas.trim()]),
       ...pairs.flatMap(([key, value]) => ["--config", `${key}=${value}`]),
     ],
-    problem:
-      problemOf(name, Object.values(counts), wrong) ??
-      findMissingUnit("retention.ms", keeps) ??
-      (/^(-1|\d+)?$/.test(retention) ? undefined : "Enter a duration with a unit, such as 3 days or 12 h."),
+    problem: problemOf(name, Object.values(counts), wrong) ?? problemOfSettings(texts),
   };
+}
+
+/** The field for the retention and the lines of other settings have the same rules. */
+function problemOfSettings(texts: readonly (readonly [key: string, text: string])[]): string | undefined {
+  const keys = new Set<string>();
+  for (const [key, text] of texts) {
+    if (keys.has(key)) return `The form sets ${key} twice.`;
+    keys.add(key);
+    const missingUnit = findMissingUnit(key, text);
+    if (missingUnit !== undefined) return `${key}: ${missingUnit}`;
+    if (key === "retention.ms" && !/^(-1|\d+)$/.test(parseSettingValue(key, text)))
+      return "Enter a duration with a unit, such as 3 days or 12 h.";
+  }
+  return undefined;
 }
 
 function problemOf(name: string, counts: readonly number[], wrong: string | undefined): string | undefined {
