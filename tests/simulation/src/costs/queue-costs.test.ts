@@ -46,6 +46,28 @@ test("delayed jobs that are due together are started at 75 jobs of 1 KB for each
     assert(roundTrips < 40, `${roundTrips} round trips`);
   }));
 
+// A job is fetched and claimed. The next job of a group also waits for the end of the last one.
+for (const [kind, roundTripsMax] of [
+  ["ids", 2.5],
+  ["ordered", 4],
+] as const)
+  test(`a round of 100 scheduled jobs takes at most ${roundTripsMax} round trips (${kind})`, () =>
+    scene.play(async () => {
+      await using kafka = scene.connect({ logger: silentLogger });
+      const queue = kafka.queue<number>(kind);
+      const add = (index: number) =>
+        queue.add(index, kind === "ids" ? { id: `${index}` } : { group: `${index % 100}` });
+      let started = 0;
+      await add(-1);
+      void queue.work(() => started++, { concurrency: 100, groupConcurrency: 1 });
+      await until("the worker is the scheduler", () => started === 1);
+      const addedMs = clock.nowMs();
+      await times(1000, add);
+      await until("all jobs have started", () => started === 1001);
+      const roundTrips = (clock.nowMs() - addedMs) / roundTripMs / 10;
+      assert(roundTrips <= roundTripsMax, `${roundTrips} round trips`);
+    }));
+
 for (const compression of ["none", "lz4"] as const)
   test(`a worker downloads the same bytes for 100 jobs from a batch of ten times the size (${compression})`, async () => {
     const run = (jobs: number) =>
