@@ -13,7 +13,12 @@ import { conditionError } from "../../common/parser/sql-state.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { takeValueLosses } from "../../common/values/value-losses.ts";
 import type { ReadNode } from "../../language/planning/plan-nodes.ts";
-import { columnsWithRole, type DataSource, eventTimeColumnOf } from "../../language/sources/source.ts";
+import {
+  columnsWithRole,
+  type DataSource,
+  eventTimeColumnOf,
+  isGeneratedKeyText,
+} from "../../language/sources/source.ts";
 import type { ChangeEventMetadata } from "../../storage/formats/database-format.ts";
 import type { FormatColumn } from "../../storage/formats/row-format.ts";
 import { isTypeChangeWarning } from "../../storage/formats/typed/changed-types.ts";
@@ -47,6 +52,8 @@ const mergedHeader = "__samsa.merged";
  */
 export const hasChangedKey = (headers: readonly RecordHeader[]): boolean =>
   headers.some(({ key }) => key === "__debezium.oldkey");
+
+const quoteByte = 0x22;
 
 export const keylessRowWarning = "The record has no key, so it is not a row of the table.";
 
@@ -342,7 +349,11 @@ export class SourceChangeDecoder {
    */
   #isFormerKey(key: SerializedKey | null): boolean {
     if (!this.#source.hadGeneratedKey || this.#hasRawKeys || key === null) return false;
-    return /^"[\da-f-]{36}"$/.test(Buffer.from(keyWithoutWindow(key)).toString());
+    const bytes = keyWithoutWindow(key);
+    if (isGeneratedKeyText(bytes)) return true;
+    // After a kill while the key was dropped, SQL has written the object of a former key as a text.
+    const isObject = columnsWithRole(this.#source, "key").length > 1;
+    return this.#source.formerKey !== undefined && isObject && bytes[0] === quoteByte;
   }
 
   #reportLosses(): void {

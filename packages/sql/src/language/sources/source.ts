@@ -238,6 +238,18 @@ export function isGeneratedKey({ view, ownsTopic }: DataSource, name: string): b
   return name === generatedKeyName && (view ?? ownsTopic) !== undefined;
 }
 
+/** Whether these are the bytes of a key that SQL has generated for a row of a table without a PRIMARY KEY. */
+export const isGeneratedKeyText = (key: Uint8Array): boolean => /^"[\da-f-]{36}"$/.test(Buffer.from(key).toString());
+
+/**
+ * Whether the topic can have this row under other bytes than `key`. A server that dies while it drops the PRIMARY KEY
+ * leaves the former keys: the record with the key `7` is then the row whose `_KEY` SQL writes as `"7"`.
+ */
+export function mayHaveFormerKey(source: DataSource, key: Uint8Array | null): boolean {
+  const isKeyless = source.columns.some(({ name }) => isGeneratedKey(source, name));
+  return source.formerKey !== undefined && isKeyless && key !== null && !isGeneratedKeyText(key);
+}
+
 /** Each way of SQL into such a table checks its rows as PostgreSQL does. In any other, a row replaces that of its key. */
 export const checksWrites = ({ kind, declaration }: DataSource): boolean =>
   kind === "TABLE" && declaration !== undefined;

@@ -53,7 +53,8 @@ export async function* readCurrentKeys(source: DataSource, options: CurrentRowsO
  */
 export async function* readScatteredKeys(source: DataSource, options: CurrentRowsOptions): KeyBatches {
   const { ends } = await fetchStableEnds(source.topic, options);
-  if ((source.ownsTopic && ends.length === 1) || options.pending?.truncationOf(source.topic)) return;
+  const hasOneSpelling = source.ownsTopic && source.formerKey === undefined;
+  if ((hasOneSpelling && ends.length === 1) || options.pending?.truncationOf(source.topic)) return;
   /** Where a key has live records. The last item is the place of the row, or undefined after a deletion. */
   type Places = readonly (readonly [key: string, partition: number] | undefined)[];
   const placesOf = ({ key: bytes, value, partition }: StoredRecord, before: Places = []): Places | null => {

@@ -12,7 +12,7 @@ import { hasIrreproducibleKeyBytes } from "../../engine/records/source-keys.ts";
 import { readTopicRecords, type StoredRecord } from "../../engine/topics/topic-records.ts";
 import type { TableEntry } from "../../engine/views/table/table-rows.ts";
 import { rowLayoutOf } from "../../language/planning/read-source.ts";
-import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";
+import { columnsWithRole, type DataSource, mayHaveFormerKey } from "../../language/sources/source.ts";
 import { isUncommitted } from "../../language/sources/uncommitted-tables.ts";
 import { sortKey } from "../../storage/stores/sort-keys.ts";
 import { type CurrentRowsOptions, hasCurrentCopy, withCurrentCopy } from "./current-copy.ts";
@@ -49,7 +49,9 @@ export async function findLiveRecords(
       const record = latest.get(id);
       return record === undefined ? [] : [{ key: Buffer.from(record.key, "latin1"), partition: record.partition }];
     });
-  let found = hasCurrentCopy(source) ? await findInCopy(source, ids, options) : undefined;
+  // The copy lacks a record whose row was written again with another spelling.
+  const readsCopy = hasCurrentCopy(source) && !keys.some((key) => mayHaveFormerKey(source, key));
+  let found = readsCopy ? await findInCopy(source, ids, options) : undefined;
   if (found === undefined) {
     found = new Map(ids.map((id) => [id, []]));
     const all = readTopicRecords(kafka, new Map([[source.topic, "earliest"]]), { endsWithLast: true, signal });

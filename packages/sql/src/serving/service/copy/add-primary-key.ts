@@ -19,13 +19,20 @@ import { findRepeatedKey } from "../../copy/find-duplicate.ts";
 import { RecordSpool } from "../../copy/record-spool.ts";
 import { decodeRecordsToRows } from "../../reads/pull/record-rows.ts";
 import { readTableInPasses } from "../../reads/pull/table-passes.ts";
+import { readScatteredKeys } from "../../writes/current-keys.ts";
 import { columnValuesToRecord, encodeKey } from "../../writes/insert-values.ts";
 import type { PendingWrites } from "../../writes/pending-writes.ts";
 import { rowNameOf } from "../../writes/row-locks.ts";
 import { highestNumber, keyIdentifier, serialColumnsOf } from "../../writes/table-records.ts";
 import { type ColumnValues, formatKey } from "../../writes/write-target.ts";
 import { type SessionTransaction, stateOfSession } from "../sessions/session-state.ts";
-import { fetchKeptPartitions, type TableAccess, withLockedTable, withWholeTable } from "./whole-table.ts";
+import {
+  fetchKeptPartitions,
+  type TableAccess,
+  withCurrentRows,
+  withLockedTable,
+  withWholeTable,
+} from "./whole-table.ts";
 
 interface KeyChange extends TableAccess {
   readonly statement: SyntaxNode;
@@ -58,6 +65,12 @@ export async function addPrimaryKey<Result>(
       const keys = all.map((values) => encodeKey([values.get(generatedKeyName) ?? null], source));
       await tombstones.add(keys.map((key) => ({ line: 1, key, value: null, timestamp: undefined })));
     }
+    // See `mayHaveFormerKey`.
+    if (source.formerKey !== undefined)
+      await withCurrentRows(access, async (current) => {
+        for await (const keys of readScatteredKeys(source, current))
+          await tombstones.add(keys.map(({ key }) => ({ line: 1, key, value: null, timestamp: undefined })));
+      });
     await requireUniqueKeys(records, change);
     await commit([tombstones, records], keptPartitions);
     return await log();

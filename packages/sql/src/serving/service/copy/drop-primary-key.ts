@@ -4,7 +4,8 @@
  * row's record by a record with a generated key.
  *
  * Invariant: the old records give the same rows under the new definition, so a crash in between loses nothing. That is
- * checked before the statement is logged, because a producer can write records for which it does not hold.
+ * checked before the statement is logged, because a producer can write records for which it does not hold. After such
+ * a crash the records keep their former keys for good, and each deletion must find them: see `mayHaveFormerKey`.
  */
 
 import { messageOf } from "@samsa/env";
@@ -48,8 +49,7 @@ export async function dropPrimaryKey<Result>(
     const keyless = { ...uncancellable(access), heldLocks, source: findSource(given.name, state.catalogue) };
     await writeGeneratedKeys(statement, keyed, keyless).catch((cause: unknown) => {
       const outcome = `${defaultSpelling(keyed.name)} has lost its PRIMARY KEY, but its records may still have their former keys`;
-      const remedy = "Before you change its rows, copy them to another table with INSERT … SELECT.";
-      throw conditionError("transaction_resolution_unknown", `${outcome}. ${remedy} ${messageOf(cause)}`);
+      throw conditionError("transaction_resolution_unknown", `${outcome}. Its rows are intact. ${messageOf(cause)}`);
     });
     return result;
   });

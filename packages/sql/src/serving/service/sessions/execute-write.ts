@@ -20,7 +20,7 @@ import { fieldsOfRow } from "../../../language/postgresql/binding/row-expression
 import { isFreshRead, skipsBadRecords } from "../../../language/settings/settings.ts";
 import { hasSameConstraints, isGuarded } from "../../../language/sources/constraints.ts";
 import { sameColumnIn } from "../../../language/sources/record-fields.ts";
-import { columnsWithRole, type DataSource } from "../../../language/sources/source.ts";
+import { columnsWithRole, type DataSource, mayHaveFormerKey } from "../../../language/sources/source.ts";
 import { fetchWriterSchemas } from "../../../language/sources/writer-schemas.ts";
 import type { WriteRows } from "../../../language/statements/postgresql/write-rows.ts";
 import { sortIncrementally } from "../../../storage/stores/incremental-sort.ts";
@@ -230,8 +230,9 @@ async function liveRecordsOfDeleted(
   run: WriteRun,
 ): Promise<readonly LiveRecord[][]> {
   if (source.kind !== "TABLE" || written[0]?.record.value !== null) return [];
-  if (source.ownsTopic && hasCurrentCopy(source) && ends?.length === 1) return [];
   const keys = written.map(({ record }) => record.key as Uint8Array);
+  const hasOneSpelling = source.ownsTopic && !keys.some((key) => mayHaveFormerKey(source, key));
+  if (hasOneSpelling && hasCurrentCopy(source) && ends?.length === 1) return [];
   return withCurrentRows(run, (options) => findLiveRecords(source, keys, options, cached));
 }
 
