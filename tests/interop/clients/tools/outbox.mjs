@@ -81,6 +81,14 @@ async function afterBeginOnPool(work) {
   await pool.query("BEGIN");
   return work().finally(() => pool.query("ROLLBACK"));
 }
+async function afterRollback(transaction, work) {
+  let ended;
+  await transaction(async (tx) => {
+    ended = tx;
+    throw new Error("declined");
+  }).catch(() => {});
+  return work(ended);
+}
 const outcomes = [];
 for (const [library, folder] of JSON.parse(chosen)) {
   load = createRequire(`${folder}/`);
@@ -103,6 +111,7 @@ for (const [library, folder] of JSON.parse(chosen)) {
       ...(await Promise.all(outside.map((handle) => outcomeOf(addToOutbox(handle, job))))),
       await outcomeOf(afterBeginOnPool(() => addToOutbox(onPool ?? pool, job))),
     ],
+    late: await outcomeOf(afterRollback(transaction, (tx) => addToOutbox(tx, job)).then(() => "added")),
     missing: await outcomeOf(withoutTable(() => transaction((tx) => addToOutbox(tx, job)))),
   });
 }

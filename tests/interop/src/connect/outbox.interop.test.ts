@@ -76,10 +76,11 @@ cases.set("each library adds a job only if its transaction commits", async (crea
   ];
   const { stdout } = await run(process.execPath, [program, shop.url, JSON.stringify(libraries)]);
   for (const outcomes of JSON.parse(String(stdout))) {
-    const { committed, rolledBack, overtaken, outside, missing } = outcomes;
+    const { committed, rolledBack, overtaken, outside, late, missing } = outcomes;
     const said = JSON.stringify(outcomes);
     assert.match(committed, /^[\da-f-]{36}$/, said);
     assert.deepEqual([rolledBack, overtaken], ["declined", "declined"], said);
+    assert.notEqual(late, "added", said);
     for (const each of outside) assert.match(each, /so the row would commit by itself/, said);
     assert.match(missing, /has no table samsa_outbox.messages. Create it in a migration/, said);
     ids.push(committed);

@@ -10,7 +10,8 @@ interface Database {
 
 export const drizzleAdapter: Adapter<Database> = {
   methods: ["execute", "selectDistinct"],
-  placeOf: (database) => (database.rollback === undefined ? "outside" : "inside"),
+  // A transaction that has ended still runs statements, and each commits by itself.
+  placeOf: (database) => (database.rollback === undefined ? "outside" : "unknown"),
   run(database, text, [parameter = ""]) {
     // Only Drizzle's own classes can carry a parameter. Hexadecimal digits cannot end the literal.
     const literal = `convert_from(decode('${Buffer.from(parameter).toString("hex")}', 'hex'), 'UTF8')`;
