@@ -28,6 +28,7 @@ import {
   descriptionFile,
   editText,
   parseDescription,
+  sourceDefaultEdits,
   topicsFile,
   variableEdits,
 } from "./description.ts";
@@ -89,7 +90,10 @@ export function defineDeployCommand(
     const variables = { ...process.env, ...(options.key !== undefined && parseVariables(readTextFile(options.key))) };
     const lookUp = (name: string): string | undefined => variables[name];
     const description = readDescription();
-    const ksql = editText(description.text, variableEdits(description.statements, lookUp));
+    const ksql = editText(description.text, [
+      ...variableEdits(description.statements, lookUp),
+      ...sourceDefaultEdits(description),
+    ]);
     await using target = await openDeployTarget(options, lookUp, terminal);
     await run({ ...target, description, ksql, options, terminal });
   });

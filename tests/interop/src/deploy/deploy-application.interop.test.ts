@@ -178,3 +178,15 @@ test("a later deploy follows a migration, fails while a table or a sink is incom
     /^0 .*drop view totals.*drop connector shop.report.*1 table, 0 views/s,
   );
 });
+
+test("a later application is deployed although a table has no key, unless a sink needs that table", async () => {
+  await inDatabase("postgres", "CREATE DATABASE blog OWNER app", "postgres");
+  await inDatabase("blog", "CREATE TABLE posts (id int PRIMARY KEY); CREATE TABLE visits (page text)");
+  keys.set("blog", await production.addApplication("blog"));
+  const first = await deploy("blog", { "samsa.sql": descriptionOf("blog") });
+  assert.match(first, /^0 .*blog is deployed: 1 table.*public.visits has no primary key/s);
+  await inDatabase("blog", "DELETE FROM visits");
+  const sink = sinkOf("blog.public.visits").replace("shop.", "blog.").replace("'totals'", "'visits'");
+  const withSink = await deploy("blog", { "samsa.sql": descriptionOf("blog", sink) }, "--timeout", "15000");
+  assert.match(withSink, /^1 .*The sink blog.report is not complete.*REPLICA IDENTITY FULL/s);
+});
