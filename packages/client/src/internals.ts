@@ -165,6 +165,7 @@ export {
   type ErrorScope,
   encodeViewProgress,
   type FailedRows,
+  isProgressTopicOf,
   progressKeys,
   progressTopicSuffix,
   topicEndsOf,

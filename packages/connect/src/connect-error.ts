@@ -1,13 +1,17 @@
 /** An error whose message is a response for users, with its HTTP status. */
 import { messageOfThrown } from "@samsa/client/internals";
+import type { WorkerErrorReason } from "@samsa/health/verification";
 
 export class ConnectError extends Error {
   override readonly name = "ConnectError";
   readonly statusCode: number;
+  /** For clients that treat this refusal differently from others. */
+  readonly reason: WorkerErrorReason | undefined;
 
-  constructor(statusCode: number, message: string) {
+  constructor(statusCode: number, message: string, reason?: WorkerErrorReason) {
     super(message);
     this.statusCode = statusCode;
+    this.reason = reason;
   }
 }
 

@@ -71,6 +71,25 @@ export interface TableCopies {
   readonly copies: readonly { readonly name: string; readonly has_failed: boolean }[];
 }
 
+/** The field `reason` of an error response. Only the endpoints that Kafka Connect lacks have it. */
+export type WorkerErrorReason = "no-database-source";
+
+/** It keeps the rows that rewrites have removed from the targets of sinks. */
+export const removedRowsTopic = "connect-removed-rows";
+
+export type ViewRewrite =
+  | { readonly topic: string; readonly removed: number }
+  /** `refusal`: a clause about the sink, which says why the rows that the view lacks cannot be removed. */
+  | { readonly topic: string; readonly refusal: string };
+
+export interface RewriteReport {
+  readonly id: string;
+  readonly is_done: boolean;
+  /** Those of the sink's topics that belong to views, as far as they are done. */
+  readonly views: readonly ViewRewrite[];
+  readonly error?: string;
+}
+
 const shownKeysMax = 20;
 
 /** Returns a line for each finding. `more` follows a list of keys that is cut. */

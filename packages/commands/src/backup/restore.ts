@@ -294,7 +294,7 @@ function nextSteps(
     ],
     [
       connectors,
-      "These connectors are paused. Their other systems may be ahead of the backup; check that, then run samsa connect resume NAME",
+      "These connectors are paused. Their other systems may be ahead of the backup; check that, then run samsa connect resume NAME. Afterwards, samsa connect rewrite corrects the sink of a view, and samsa connect verify --repair the sinks of a database",
     ],
     [
       namesOf(({ name }) => name.endsWith("-changelog")),

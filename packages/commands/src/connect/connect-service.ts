@@ -1,4 +1,5 @@
 /** A client for the REST API of Connect workers, Samsa's or Kafka's. */
+import type { WorkerErrorReason } from "@samsa/health/verification";
 import type { ConnectorStateInfo } from "@samsa/sql/entities";
 import { parseRoundedJson } from "@samsa/values";
 import type { Command } from "commander";
@@ -56,10 +57,12 @@ export function pluginConfigPath(connector: string): string {
 /** The worker has responded with an error. */
 export class WorkerResponseError extends StartError {
   readonly status: number;
+  readonly reason: WorkerErrorReason | undefined;
 
-  constructor(status: number, message: string) {
+  constructor(status: number, message: string, reason?: WorkerErrorReason) {
     super(message);
     this.status = status;
+    this.reason = reason;
   }
 }
 
@@ -108,11 +111,15 @@ export class ConnectRestClient {
     const { status, body: responseBody } = response;
     const json: unknown = jsonIn(responseBody);
     if (status < 300) return json as ResponseBody;
-    const { message = responseBody.slice(0, 1000) } = (json ?? {}) as { readonly message?: string };
+    const { message = responseBody.slice(0, 1000), reason } = (json ?? {}) as Partial<WorkerResponseError>;
     const hint = status === 401 ? " Use --user NAME to log in." : "";
     // Kafka Connect's message refers to an endpoint that lists the same errors.
-    const reason = message.replace(/\nYou can also find the above list of errors at the endpoint.*$/s, "");
-    throw new WorkerResponseError(status, `${reason || `The Connect worker responded with status ${status}.`}${hint}`);
+    const text = message.replace(/\nYou can also find the above list of errors at the endpoint.*$/s, "");
+    throw new WorkerResponseError(
+      status,
+      `${text || `The Connect worker responded with status ${status}.`}${hint}`,
+      reason,
+    );
   }
 }
 

@@ -23,6 +23,7 @@ import { mostSevereConnectorState } from "./connector-state.ts";
 import { formatConnectorTable } from "./connector-table.ts";
 import { defineCopyCommand } from "./copy.ts";
 import { defineRepairCommand } from "./repair.ts";
+import { defineRewriteCommand } from "./rewrite.ts";
 import { defineVerifyCommand } from "./verify.ts";
 
 interface ConnectOptions extends ServerOptions, DryRunOptions {
@@ -88,6 +89,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     opened,
   );
   defineRepairCommand(action("repair", "shop"), terminal, opened);
+  defineRewriteCommand(action("rewrite", "cache"), terminal, opened);
   const change = (word: string, description: string, method: string, path: string, message: string) =>
     action(word, "lines")
       .description(description)

@@ -18,7 +18,7 @@ interface VerifyOptions {
 
 const pollIntervalMs = 200;
 
-const hasUndecidedRows = ({ state, changing = 0, has_more: hasMore = false }: CopyResult): boolean =>
+export const hasUndecidedRows = ({ state, changing = 0, has_more: hasMore = false }: CopyResult): boolean =>
   state === "not compared" && (changing > 0 || hasMore);
 
 export function defineVerifyCommand(command: Command, terminal: Terminal, open: WorkerOpener): void {

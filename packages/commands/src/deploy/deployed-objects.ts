@@ -12,6 +12,8 @@ export interface DeployedObject {
   readonly kind: "table" | "view" | "sink";
   /** As the SQL server knows it. */
   readonly name: string;
+  /** Of a view from `listAllObjects`. */
+  readonly topic?: string;
 }
 
 const waitsAtOnceMax = 16;
@@ -52,7 +54,7 @@ export async function listAllObjects(sql: SqlRestClient): Promise<DeployedObject
   const stored = tables.filter(({ name, stored }) => stored && views.every((view) => view.name !== name));
   return [
     ...stored.map(({ name }) => ({ kind: "table", name }) as const),
-    ...views.map(({ name }) => ({ kind: "view", name }) as const),
+    ...views.map(({ name, topic }) => ({ kind: "view", name, topic }) as const),
   ];
 }
 

@@ -154,6 +154,10 @@ export async function promote(
       [result.incompleteTopics, "These topics were stopped or in their first copy, and may lack more"],
       [abortedTransactions, "Open transactions were aborted, so their producers must not commit them in the source"],
       [pausedConnectors, "These connectors are paused. Stop them in the source, then run samsa connect resume NAME"],
+      [
+        last === undefined ? pausedConnectors : [],
+        "Sinks can be ahead of this cluster. samsa connect rewrite corrects the sink of a view, and samsa connect verify --repair the sinks of a database. Check",
+      ],
       [namesOf(({ name }) => monitoringTopics.test(name)), "The source's monitoring may still write to these topics"],
       [result.pausedRetention, "Retention resumes within a day in"],
       [

@@ -23,7 +23,7 @@ function problemsOfStatus(
   const [reason = ""] = trace.split("\n", 1);
   const isLasting = sinceMs !== undefined && nowMs - sinceMs >= stalledMsMin;
   if (state === "FAILED") return [createProblem("connector-failed", "", reason)];
-  if (state === "RESTARTING" && isLasting) return [createProblem("connector-retrying", "", reason)];
+  if (state === "RESTARTING" && isLasting) return [createProblem("connector-retrying", "", reason), ...problems];
   if (state === "UNASSIGNED" && isLasting) return [createProblem("connector-stalled", "", "A task has not started.")];
   return problems;
 }

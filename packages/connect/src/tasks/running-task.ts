@@ -1,9 +1,10 @@
 /** Keeps a task running: after a failure it starts again by itself, for as long as the failure lasts. */
 import { KafkaError } from "@samsa/client";
 import { backoffMs, type Clock, sleep, type Timer } from "@samsa/env";
-import { stalledMsMin } from "@samsa/health/problems";
+import { type Problem, stalledMsMin } from "@samsa/health/problems";
 import { messageWithCauses } from "../connect-error.ts";
 import { ConfigurationRefused } from "../connector/index.ts";
+import { TaskFailure } from "../problems/task-failure.ts";
 import type { ConnectorState } from "../storage/statuses.ts";
 import { type TaskProgressListener, TaskStopped, taskStopTimeoutMs, whenAborted } from "./task-context.ts";
 
@@ -27,8 +28,8 @@ const fenced: ReadonlySet<string> = new Set(["PRODUCER_FENCED", "INVALID_PRODUCE
 export interface RunningTaskOptions {
   readonly clock: Clock;
   readonly run: (signal: AbortSignal, progress: TaskProgressListener) => Promise<void>;
-  /** `sinceMs`: when the failures of a restarting task began. */
-  readonly report: (state: ConnectorState, trace?: string, sinceMs?: number) => void;
+  /** `sinceMs`: when the failures of a restarting task began. `problem`: that of a `TaskFailure`. */
+  readonly report: (state: ConnectorState, trace?: string, sinceMs?: number, problem?: Problem) => void;
   /**
    * Called when the task is fenced. Resolves when the group has confirmed that it belongs to this worker, or when the
    * signal is aborted.
@@ -100,19 +101,20 @@ export class RunningTask {
           if (clock.monotonicMs() - sinceMs > pauseMsAfter[each].max) retries[each] = 0;
         const kind = clock.monotonicMs() < snapshotEndMs + trialMs ? "snapshot" : "records";
         const pauseMs = backoffMs(pauseMsAfter[kind], retries[kind]++);
-        this.#reportRetry(`${traceOf(error)}\nThe task starts again in ${Math.round(pauseMs / 1000)} s.`);
+        const problem = error instanceof TaskFailure ? error.problem : undefined;
+        this.#reportRetry(`${traceOf(error)}\nThe task starts again in ${Math.round(pauseMs / 1000)} s.`, problem);
         await sleep(clock, pauseMs, { signal });
       }
     }
   }
 
   /** A task that fails again soon after each start has not recovered. */
-  #reportRetry(reason: string): void {
+  #reportRetry(reason: string, problem?: Problem): void {
     const { clock } = this.#options;
     const hasRecovered = this.#recoveredMs !== undefined && clock.monotonicMs() - this.#recoveredMs >= stalledMsMin;
     if (hasRecovered) this.#failingSinceMs = clock.nowMs();
     this.#recoveredMs = undefined;
-    this.#options.report("RESTARTING", reason, this.#failingSinceMs);
+    this.#options.report("RESTARTING", reason, this.#failingSinceMs, problem);
   }
 
   /** The reports of one run. */

@@ -188,7 +188,7 @@ export class ConnectorTasks {
     });
     const running = new RunningTask({
       clock,
-      report: (state, trace, sinceMs) => status.setState(state, trace, sinceMs),
+      report: (...reported) => status.setState(...reported),
       confirmed: (signal) => group.confirmed(signal, clock.monotonicMs()),
       left: (reason) => this.#logger.warn(reason, { task }),
       run: async (signal, progress) => {

@@ -24,14 +24,14 @@ export class TaskStatus {
     this.problems = new TaskProblems({ ...options, onChange: () => this.#publishRunning() });
   }
 
-  setState(state: ConnectorState, reason: string | undefined, sinceMs: number | undefined): void {
+  setState(state: ConnectorState, reason?: string, sinceMs?: number, problem?: Problem): void {
     const { logger, hide, task, publish } = this.#options;
     const trace = reason && hide(reason);
     this.#isRunning = state === "RUNNING";
     this.#published = "";
     if (trace !== undefined) logger[state === "FAILED" ? "error" : "warn"](trace, { task, state });
     if (this.#isRunning) this.#publishRunning();
-    else publish({ state, trace, sinceMs });
+    else publish({ state, trace, sinceMs, problems: problem && [{ ...problem, details: problem.details.map(hide) }] });
   }
 
   async watch<Result>(work: Promise<Result>, detail = "A batch is not written yet."): Promise<Result> {

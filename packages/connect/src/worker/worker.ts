@@ -41,6 +41,7 @@ import { ConnectorOffsets } from "./connector-offsets.ts";
 import { cleanUpForRemoval } from "./connector-removal.ts";
 import type { WorkerContext } from "./connector-setup.ts";
 import { ConnectorTasks } from "./connector-tasks.ts";
+import { Rewrites } from "./copies/rewrites.ts";
 import { Verifications } from "./copies/verifications.ts";
 import { type DescribedTables, describeTables } from "./describe-tables.ts";
 import { requestSnapshot } from "./request-snapshot.ts";
@@ -79,6 +80,7 @@ export class Worker {
   readonly offsets: ConnectorOffsets;
   readonly completeness: SinkCompleteness;
   readonly verifications: Verifications;
+  readonly rewrites: Rewrites;
   readonly group: WorkerGroup;
   readonly loggers: WorkerLoggers;
   readonly #kafka: Kafka;
@@ -133,6 +135,10 @@ export class Worker {
       sourceWriters: new Map(),
     };
     this.verifications = new Verifications(this.#setup);
+    this.rewrites = new Rewrites(this.#setup, {
+      setTarget: (name, target) => this.setTarget(name, target),
+      changeOffsets: (name, entries) => this.offsets.change(this.connector(name), "sink", entries),
+    });
     this.#leading = new WorkerLeader(this.#setup);
     this.completeness = new SinkCompleteness({
       storageTopics: this.storage.topicNames,
@@ -347,6 +353,7 @@ export class Worker {
   async close(): Promise<void> {
     this.#isOpen = false;
     this.verifications.close();
+    this.rewrites.close();
     this.completeness.close();
     await Promise.all(Array.from(this.#connectors.values(), (connector) => connector.close()));
     await this.#leading.end();

@@ -40,6 +40,12 @@ export const problemKinds = {
     text: "A task has not started, not finished a batch, or waited for its database, for over a minute.",
     remedy: "Look for locks and overload in the other system, and check the workers.",
   },
+  "slot-in-use": {
+    severity: "warning",
+    ends: "cause",
+    text: "A source cannot start, because another connection reads its replication slot.",
+    remedy: "Stop the other reader, or set another slot.name.",
+  },
   "table-failed": {
     severity: "critical",
     ends: "cause",

@@ -55,6 +55,7 @@ export interface RestoreMachineOptions extends NodeOptions {
   readonly backup?: number;
   readonly replace?: true;
   readonly dryRun?: true;
+  readonly corrected?: readonly string[];
   readonly timeout?: number;
   readonly root?: string;
 }
@@ -71,6 +72,7 @@ interface CopyPlan {
 const defaultTimeoutMs = 600_000;
 const laterSteps = [
   "start the node, and resume its connectors. They use the databases of production, so the earlier machine must be off",
+  "write the views into their sinks again. Rows that a view lacks are saved in a topic, and removed from its sinks",
   "wait until the tables, the views and the sinks are current",
   "continue the hourly backups",
 ];
@@ -203,12 +205,13 @@ async function finish(machine: Machine, note: RestoreNote, options: RestoreMachi
   const { timeout: timeoutMs = defaultTimeoutMs } = options;
   const request = {
     connectors: note.connectors,
+    corrected: options.corrected ?? [],
     commandConfig: administratorFileOf(paths),
     startMsMax,
     timeoutMs,
     terminal,
   };
-  const { faults, summary, uncomparedSinks, sourceConfigs } = await catchUp(kafka, request).catch((error: unknown) => {
+  const { faults, summary, otherSinks, sourceConfigs } = await catchUp(kafka, request).catch((error: unknown) => {
     throw error instanceof StartError ? unfinishedError([error.message], options) : error;
   });
   const notices = describeKeys(paths, note.keys);
@@ -222,10 +225,9 @@ async function finish(machine: Machine, note: RestoreNote, options: RestoreMachi
   await writeRestoreNote(dataDirectoryOf(paths), { ...note, state: "running" });
   if (faults.length > 0) throw unfinishedError(faults, options);
   await removeRestoreNote(paths);
-  if (uncomparedSinks.length > 0)
+  if (otherSinks.length > 0)
     notices.push(
-      `These sinks have all records, but could not be compared with the database: ${uncomparedSinks.join(", ")}. They can still have rows that they got between the backup and the failure, and that have changed since.`,
-      "To correct the sink of a view, run samsa connect stop NAME, and empty its target. Then run samsa connect offsets NAME --reset, and samsa connect resume NAME.",
+      `These sinks have all records of their topics, and keep those that were lost: ${otherSinks.join(", ")}.`,
     );
   const next = "Restart your application. Deploy once more if you have migrated or deployed since the backup.";
   const ofFolder = options.root === undefined ? [] : ["No unit was installed or started."];
@@ -261,8 +263,10 @@ async function continueBackups(machine: Machine, address: string): Promise<void>
   terminal.writeMessage(`Now: take a backup in ${location}`);
   const [, program = ""] = process.argv;
   const cluster = ["--bootstrap-server", address, "--command-config", administratorFileOf(paths)];
+  // This backup deletes no older one. Whether the files of Iceberg tables are safe is a matter of the hourly ones.
+  const options = ["--force", "--without-tables"];
   try {
-    await promisify(execFile)(process.execPath, [program, "backup", location, "--force", ...cluster]);
+    await promisify(execFile)(process.execPath, [program, "backup", location, ...options, ...cluster]);
   } catch (error) {
     const { stderr = "" } = error as { readonly stderr?: string };
     throw new StartError(`The node is restored, but its backup has failed: ${stderr.trim()}\nRepeat this command.`);

@@ -16,6 +16,7 @@ const operations: Readonly<Record<string, string>> = {
   "POST /connectors/:name/tasks/:task/restart": "RestartTask",
   "POST /connectors/:name/snapshots": "RequestSnapshot",
   "POST /connectors/:name/verifications": "RepairCopies",
+  "POST /connectors/:name/rewrites": "RewriteSink",
   "PUT /connectors/:name/topics/reset": "ResetConnectorTopics",
   "PATCH /connectors/:name/offsets": "AlterConnectorOffsets",
   "DELETE /connectors/:name/offsets": "ResetConnectorOffsets",

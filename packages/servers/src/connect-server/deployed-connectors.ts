@@ -28,9 +28,12 @@ const topicReaders: ReadonlyMap<string, (value: string) => string[]> = new Map([
   ["errors.deadletterqueue.topic.name", (value: string) => [value]],
 ]);
 
-/** A PATCH would mix its settings with those of an administrator, and `POST /connectors` has no name in its path. */
+/**
+ * A PATCH would mix its settings with those of an administrator, a rewrite saves rows in a topic of the administrators,
+ * and `POST /connectors` has no name in its path.
+ */
 export function isDeployerRequest(route: string): boolean {
-  if (route === "PATCH /connectors/:name/config") return false;
+  if (route === "PATCH /connectors/:name/config" || route === "POST /connectors/:name/rewrites") return false;
   return route.includes(" /connectors/:name") || route === `DELETE ${problemsPath}/:name`;
 }
 

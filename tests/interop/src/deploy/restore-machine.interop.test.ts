@@ -1,6 +1,8 @@
 /** `samsa restore-machine`: an application in production loses its data, or its whole machine, while its database goes on. */
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -11,7 +13,7 @@ import { connectSql } from "@samsa/sql/live";
 import { eventuallyEquals } from "../connect/conditions.ts";
 import { PostgresServer } from "../connect/postgres-server.ts";
 import { type Daemon, run, startDaemon } from "../processes.ts";
-import { samsaCommand } from "../targets.ts";
+import { freePorts, samsaCommand } from "../targets.ts";
 
 const postgres = await PostgresServer.start();
 const folder = mkdtempSync(join(tmpdir(), "samsa-restore-"));
@@ -21,6 +23,7 @@ const ofMachineAt = (first: number): string[] => [
   ...["sql", "connect", "console"].flatMap((name, at) => ["--override", `samsa.${name}.port=${first + 3 + at}`]),
 ];
 const ofNewMachine = ofMachineAt(port);
+let adminPort = port;
 let root = join(folder, "first");
 let node: Daemon | undefined;
 after(async () => {
@@ -33,7 +36,7 @@ const keyFile = (name: string): string => join(root, "etc/samsa/applications/sho
 const appUrl = (): string | undefined => parseEnv(readFileSync(keyFile("app.env"), "utf8")).SAMSA_APP_URL;
 const backups = (): string => join(root, "var/backups/samsa");
 const asAdministrator = (): string[] => [
-  ...["--bootstrap-server", `127.0.0.1:${port}`, "--command-config", join(root, "etc/samsa/client.properties")],
+  ...["--bootstrap-server", `127.0.0.1:${adminPort}`, "--command-config", join(root, "etc/samsa/client.properties")],
 ];
 
 async function inDatabase(statements: string, database = "shop", user = "app"): Promise<string[]> {
@@ -82,11 +85,14 @@ async function assertEqualsDatabase(): Promise<void> {
 }
 
 const inSink = (): Promise<string[]> => inDatabase("SELECT id, city FROM orders ORDER BY id", "report", "postgres");
+const inSinkOfView = (): Promise<string[]> => inDatabase("SELECT city, n FROM totals ORDER BY 1", "report", "postgres");
 
 test("a machine without its data is restored with its keys, and is current although the database has gone on", async () => {
   await inDatabase("CREATE ROLE app LOGIN CREATEROLE CREATEDB REPLICATION", "postgres", "postgres");
   for (const name of ["shop", "report"]) await inDatabase(`CREATE DATABASE ${name}`, "postgres");
   await inDatabase("CREATE TABLE orders (id int PRIMARY KEY, city text NOT NULL)");
+  // No statement needs it, so it must not fail the deploy.
+  await inDatabase("CREATE TABLE visits (page text)");
   const database = postgres.url("shop").replace("postgres@", "app@");
   assert.match(await samsa("setup", "shop", "--root", root, ...ofNewMachine, "--database", database), /^0 /);
   await inDatabase(readFileSync(keyFile("database.sql"), "utf8"));
@@ -107,6 +113,8 @@ test("a machine without its data is restored with its keys, and is current altho
   assert.match(await samsa("backup", backups(), ...asAdministrator()), /^0 /);
   await order(3);
   await inDatabase("DELETE FROM orders WHERE id = 1");
+  await inDatabase("UPDATE orders SET city = 'brief' WHERE id = 2");
+  await eventuallyEquals(inSinkOfView, ["brief,1", "city 1,1"]);
   await assertEqualsDatabase();
   const key = appUrl();
   await node?.end("SIGTERM");
@@ -117,12 +125,13 @@ test("a machine without its data is restored with its keys, and is current altho
   rmSync(join(root, "var/lib/samsa/data"), { recursive: true });
 
   const output = await restore();
-  assert.match(output, /^0 .*Plan:.*restore backup 1 .*1 source, 1 table, 1 view and 1 sink are current/s);
+  assert.match(output, /^0 .*Plan:.*restore backup 1 .*1 source, 1 table, 1 view and 2 sinks are current/s);
   assert.match(output, /SAMSA_APP_URL of shop stays valid\.\nSAMSA_DEPLOY_URL of shop stays valid\./);
-  assert.match(output, /could not be compared with the database: shop.sums\..*offsets NAME --reset/s);
+  assert.match(output, /shop.sums writes shop.totals again. Removed 1 row/);
   assert.equal(appUrl(), key);
   // The node of a folder has stopped with the command, so the sink was current by then.
   assert.deepEqual(await inSink(), ["2,moved", "3,city 1", "4,city 0"]);
+  assert.deepEqual(await inSinkOfView(), ["city 0,1", "city 1,1", "moved,1"]);
   await startNode();
   await assertEqualsDatabase();
   assert.match(await samsa("backup", backups(), ...asAdministrator()), /^0 Backup 3 /);
@@ -180,14 +189,49 @@ test("a new machine gets new keys, and a sink that has kept a deleted row fails 
 });
 
 test("a restore beside the earlier machine pauses its source, and continues when that machine is off", async () => {
-  const options = [backups(), ...ofMachineAt(await firstPortOfCluster())];
+  adminPort = await firstPortOfCluster();
+  const options = [backups(), ...ofMachineAt(adminPort)];
   root = join(folder, "third");
   assert.match(await restore(...options), /^1 .*its slot is in use. Switch the earlier machine off/s);
   await node?.end("SIGTERM");
   await order(8);
   await startNode();
-  const asAdministratorOfThird = ["--bootstrap-server", `127.0.0.1:${options[4]}`, ...asAdministrator().slice(2)];
-  assert.match(await samsa("connect", ...asAdministratorOfThird), /^shop .*PAUSED/im);
+  assert.match(await samsa("connect", ...asAdministrator()), /^shop .*PAUSED/im);
   assert.match(await restore(...options), /^0 .*are current/s);
   await assertEqualsDatabase();
+});
+
+test("Iceberg tables are filled again, and a sink that cannot be corrected fails the restore until the user has", async () => {
+  await node?.end("SIGTERM");
+  const [tablesPort, hookPort] = await freePorts(2);
+  const settings = join(root, "etc/samsa/server.properties");
+  const text = readFileSync(settings, "utf8").replace(/^samsa.servers=.*/m, "$&,tables");
+  writeFileSync(settings, `${text}\nsamsa.tables.location=${join(folder, "lake")}\nsamsa.tables.port=${tablesPort}\n`);
+  await startNode();
+  const succeeds = async (...args: string[]) => assert.match(await samsa(...args, ...asAdministrator()), /^0 /);
+  await succeeds("topics", "alter", "shop.totals", "--table", "--latest");
+  await succeeds("topics", "alter", "shop.public.orders", "--table");
+  await using receiver = createServer((request, response) => request.resume().on("end", () => response.end()));
+  await once(receiver.listen(hookPort, "127.0.0.1"), "listening");
+  await succeeds(
+    "connect",
+    "add",
+    "hook",
+    "http",
+    `url=http://127.0.0.1:${hookPort}`,
+    "topics=shop.totals,shop.public.orders",
+  );
+  await succeeds("backup", backups(), "--without-tables");
+  await node?.end("SIGTERM");
+  const output = await restore("--replace");
+  assert.match(output, /^1 .*fill the Iceberg table shop.totals again/s);
+  assert.match(
+    output,
+    /hook cannot remove the rows that shop.totals lacks, because it does not keep.*--corrected hook/,
+  );
+  assert.match(output, /The Iceberg table shop.public.orders is not written\..*--table-name/);
+  await startNode();
+  await succeeds("topics", "alter", "shop.public.orders", "--table", "--table-name", "later_orders");
+  assert.match(await restore(), /^1 .*hook can have rows of public.orders that were deleted/s);
+  assert.match(await restore("--corrected", "hook"), /^0 .*3 sinks are current/s);
 });

@@ -167,6 +167,10 @@ export const connectSuites: readonly Suite[] = [
     ],
   ),
   ...covering(
+    ["packages/connect/src/worker/copies"],
+    [{ name: "rewritten-sinks", needs: ["postgres-server", "mongodb", "redis", "search"] }],
+  ),
+  ...covering(
     ["packages/sql/src/engine/status", "packages/sql/src/serving/service/schemas"],
     [
       {

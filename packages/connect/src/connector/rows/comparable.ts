@@ -10,6 +10,7 @@ import type {
   SourceContext,
   SourceRecord,
 } from "../index.ts";
+import type { RemovableRows, RemovalSubject } from "./removable-rows.ts";
 import type { SlotSource } from "./slot-source.ts";
 import type { SourceTable } from "./source-table.ts";
 
@@ -188,6 +189,8 @@ export interface SinkTarget extends AsyncDisposable {
   /** Whether rows without a key can be compared. */
   readonly comparesKeylessRows?: boolean;
   open(table: ComparedTable): CopiedRows;
+  /** Rejects with RemovalRefused. */
+  openRemovable(view: RemovalSubject): Promise<RemovableRows>;
 }
 
 export interface ComparableSink<Definitions extends SettingDefinitions = SettingDefinitions> {

@@ -54,6 +54,7 @@ import {
   splitDocumentName,
 } from "./document-names.ts";
 import { createIndexMarks } from "./index-marks.ts";
+import { openRemovableIndex } from "./removable-index.ts";
 import { OpenSearchApi, RequestRefused } from "./search-api.ts";
 import { type DocumentTarget, documentVersionOf, isVersionOfOtherRecord, OpenSearchIndex } from "./search-index.ts";
 
@@ -109,6 +110,7 @@ export const opensearchSink = rowSink(
         nameOf,
         check: () => api.check(),
         open: (table) => openComparedIndex(api, nameOf(table), table),
+        openRemovable: (view) => openRemovableIndex(api, nameOf({ topic: view.topic, source: undefined }), view),
         [Symbol.asyncDispose]: async () => {},
       };
     },

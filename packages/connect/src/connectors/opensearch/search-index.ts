@@ -363,7 +363,7 @@ export class OpenSearchIndex {
 }
 
 /** Whoever may write to the index may have changed it. */
-function generationsIn({ [metaName]: found }: DocumentFields): Generations {
+export function generationsIn({ [metaName]: found }: DocumentFields): Generations {
   const isGeneration = (each: Partial<Generation> | null): boolean => Number.isSafeInteger(each?.number);
   return Object.fromEntries(Object.entries((found ?? {}) as Generations).filter(([, each]) => isGeneration(each)));
 }

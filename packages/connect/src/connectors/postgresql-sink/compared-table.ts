@@ -53,7 +53,7 @@ function parserOf(type: string, schema: Schema): (text: string) => unknown {
   }
 }
 
-async function* readTexts(session: PostgresSession, query: string): AsyncGenerator<CopyTextRow[]> {
+export async function* readTexts(session: PostgresSession, query: string): AsyncGenerator<CopyTextRow[]> {
   using transaction = await session.begin({ mode: "READ ONLY" });
   yield* transaction.copy(query, pageLimits);
   await transaction.commit();

@@ -3,6 +3,7 @@
 
 import type { ConnectorContext } from "../../connector/index.ts";
 import type { FingerprintingSink } from "../../connector/rows/record-fingerprint.ts";
+import { requireOnlyWriter } from "../../connector/rows/removable-rows.ts";
 import type { StepSink } from "../../connector/rows/step-sink.ts";
 import type { DefinableSink, TableDefinition } from "../../connector/rows/table-definition.ts";
 import { rowSink } from "../../rows/row-sink.ts";
@@ -13,7 +14,9 @@ import { rowSinkSettings } from "../row-changes/row-settings.ts";
 import { mergeTablesSetting } from "../row-names/collisions.ts";
 import { openComparedTable } from "./compared-table.ts";
 import { DatabaseWriter, type WriterContext } from "./database-writer.ts";
+import { openRemovableTable } from "./removable-table.ts";
 import { deleteSinkOffsets } from "./stored-offsets.ts";
+import { readTableWriters } from "./table-writers.ts";
 import { targetTableNameOf } from "./target-tables.ts";
 
 const definitions = {
@@ -89,6 +92,11 @@ export const postgresqlSink = rowSink(
         comparesKeylessRows: true,
         nameOf: (table) => quoteTableName(targetTableNameOf(format, table)),
         open: (table) => openComparedTable(sql, targetTableNameOf(format, table), table),
+        async openRemovable(view) {
+          const table = targetTableNameOf(format, { topic: view.topic, source: undefined });
+          requireOnlyWriter(await readTableWriters(sql, table), view);
+          return openRemovableTable(sql, table);
+        },
         [Symbol.asyncDispose]: () => sql[Symbol.asyncDispose](),
       };
     },

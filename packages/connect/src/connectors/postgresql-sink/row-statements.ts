@@ -65,7 +65,7 @@ interface Recordset {
   readonly objects: readonly Readonly<Record<string, unknown>>[];
 }
 
-function rowsAsRecordset(
+export function rowsAsRecordset(
   names: readonly string[],
   rows: readonly Row[],
   columnOf: (name: string) => TargetColumn,

@@ -7,6 +7,7 @@ import { formatTableName, quoteTableName, type TableName } from "../postgresql/c
 import type { Queries } from "../postgresql/connections/statements.ts";
 import type { PipelinedQueries } from "../postgresql/connections/transaction.ts";
 import { tableNameCollision } from "../row-names/collisions.ts";
+import { tableExists } from "./target-columns.ts";
 
 const table = "samsa_connect_tables";
 
@@ -15,6 +16,13 @@ interface TableWritersOptions {
   readonly format: string;
   /** The setting `tables.merge`. */
   readonly isMerged: boolean;
+}
+
+/** Returns the topics that are known to have written to a table. */
+export async function readTableWriters(sql: Queries, target: TableName): Promise<string[]> {
+  if (!(await tableExists(sql, table))) return [];
+  const query = `SELECT topic FROM ${table} WHERE target = $1`;
+  return (await sql.query<{ topic: string }>(query, [quoteTableName(target)])).map(({ topic }) => topic);
 }
 
 export class TableWriters {

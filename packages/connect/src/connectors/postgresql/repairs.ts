@@ -1,4 +1,5 @@
 /** Finds what a source needs after its database was reset: new offsets, and the statements that its role may not run. */
+
 import { quoteIdentifier } from "@samsa/env";
 import type { SourceRepairs } from "@samsa/health/verification";
 import type { ConnectorContext } from "../../connector/index.ts";
@@ -6,6 +7,7 @@ import { PositionLost } from "../debezium/lost-position.ts";
 import { listTables, type PostgresTableInfo, quoteTableName } from "./catalog/table-catalog.ts";
 import { grantSelectStatement, withColumnGrants } from "./column-grants.ts";
 import type { PostgresAddress } from "./connections/address.ts";
+import { objectInUse } from "./connections/replication-stream.ts";
 import type { PostgresSession } from "./connections/session.ts";
 import { replicaIdentityStatementOf } from "./key-advice.ts";
 import type { PostgresOffset } from "./position.ts";
@@ -23,8 +25,6 @@ interface Connection {
   readonly database: PostgresSession;
   readonly address: PostgresAddress;
 }
-
-const objectInUse = "55006";
 
 export async function findPostgresRepairs(
   context: Context,

@@ -27,6 +27,7 @@ import { openComparedKeys } from "./compared-keys.ts";
 import { KeyPrefixOwners, keyOwnersRedisKey, redisKeyPrefixOf, redisScanPatternOf } from "./key-owners.ts";
 import { batchCountsRedisKey, createRedisMarks } from "./redis-marks.ts";
 import { hasRedisErrorCode, type RedisCommand, unlessForbidden, unwrapRedisReplies } from "./redis-replies.ts";
+import { openRemovableKeys } from "./removable-keys.ts";
 import { filterRedisKeysWithRows, readRedisRow } from "./stored-rows.ts";
 
 const definitions = {
@@ -77,6 +78,7 @@ export const redisSink = rowSink(
       return {
         nameOf: (table) => expandTableNameFormat(format, table),
         open: (table) => openComparedKeys(redis, { sink: context.name, format, isHash: type === "hash" }, table),
+        openRemovable: (view) => openRemovableKeys(redis, { format, isHash: type === "hash" }, view),
         [Symbol.asyncDispose]: async () => redis.disconnect(),
       };
     },

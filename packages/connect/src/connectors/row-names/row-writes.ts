@@ -80,6 +80,12 @@ export function changesWithRowNames(
   return former.name === named.name ? [named] : [former, named];
 }
 
+/** Returns a name that no row with another key can have. The row itself can still have its plain name. */
+export function certainRowNameOf(change: RowChange, nameOf: (text: string) => string): string {
+  const { name = "", escapedName } = changesWithRowNames(change, change.key ?? new Map(), nameOf).at(-1) ?? {};
+  return escapedName ?? name;
+}
+
 /** Returns undefined if no value changes. */
 function withWidenedFloats({ record }: RowChange, key: Row): Row | undefined {
   let widened: Row | undefined;

@@ -38,19 +38,23 @@ export interface SkippedCopy {
 
 type Sink = Pick<SinkOfTopic, "name" | "sink" | "isStarted"> & { reads(topic: string): boolean };
 
+export function readsTopic(sink: ConnectorConfiguration): (topic: string) => boolean {
+  const { topics = [], "topics.regex": regex } = sink.framework;
+  const pattern = regex ? compileRegex(regex) : undefined;
+  return (topic) => pattern?.matches(topic) ?? topics.includes(topic);
+}
+
 async function readSinks(setup: WorkerContext): Promise<Sink[]> {
   const sinks: Sink[] = [];
   for (const name of setup.storage.configurations.names.toSorted()) {
     const { config = {}, target } = setup.storage.configurations.get(name) ?? {};
     if (setup.plugins.connector(config["connector.class"] ?? "")?.type !== "sink") continue;
     const sink = await readConnectorConfiguration(config, setup);
-    const { topics = [], "topics.regex": regex } = sink.framework;
-    const pattern = regex ? compileRegex(regex) : undefined;
     sinks.push({
       name,
       sink,
       isStarted: target === "STARTED",
-      reads: (topic) => pattern?.matches(topic) ?? topics.includes(topic),
+      reads: readsTopic(sink),
     });
   }
   return sinks;
@@ -152,7 +156,7 @@ export function requireNotFailed(setup: WorkerContext, name: string, table: stri
 }
 
 /** Those of the sink, and of others with the same target and names. A repair would delete their rows as extra ones. */
-function topicsOfTarget({ storage: { configurations, statuses } }: WorkerContext, sink: string): string[] {
+export function topicsOfTarget({ storage: { configurations, statuses } }: WorkerContext, sink: string): string[] {
   const targetOf = (name: string): string =>
     String(
       Object.entries(configurations.get(name)?.config ?? {})

@@ -198,7 +198,11 @@ export class Verifications {
   ): Promise<Pick<VerificationOptions, "source" | "database">> {
     const source = await readConnectorConfiguration(config, this.#setup);
     if (!("openTables" in source.connector))
-      throw new ConnectError(400, `${name} is a ${config["connector.class"]} connector, not the source of a database.`);
+      throw new ConnectError(
+        400,
+        `${name} is a ${config["connector.class"]} connector, not the source of a database.`,
+        "no-database-source",
+      );
     if (source.errors.length > 0) throw new ConnectError(400, formatConfigurationErrors(source.errors));
     const context = await withOffsets(
       createConnectorContext({ ...this.#setup, configuration: source, connectorName: name, signal }),

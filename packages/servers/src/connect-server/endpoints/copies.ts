@@ -1,4 +1,4 @@
-/** The snapshots of a database source, and verifications of its copies. These run on the worker that has its task. */
+/** The snapshots of a database source, verifications of its copies on the worker that has its task, and rewrites of sinks. */
 import { ConnectError } from "@samsa/connect";
 import { type ConnectRouteRegistration, okResponse } from "../call.ts";
 
@@ -37,5 +37,14 @@ export const serveCopies: ConnectRouteRegistration = (route) => {
     // The results have the keys of rows.
     if (shown.results.length > 0) await call.requireRead(topics);
     return okResponse(shown);
+  });
+  // Only the leader changes offsets.
+  route("POST", "/connectors/:name/rewrites", async ({ worker, name }) => {
+    await worker.group.requireLeader();
+    return { status: 202, body: await worker.rewrites.start(worker.connector(name)) };
+  });
+  route("GET", "/connectors/:name/rewrites/:id", async (call) => {
+    await call.worker.group.requireLeader();
+    return okResponse(call.worker.rewrites.poll(call.name, call.param("id")));
   });
 };

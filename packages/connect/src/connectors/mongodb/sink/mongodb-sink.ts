@@ -6,6 +6,7 @@ import { placeholderPredicate } from "@samsa/values";
 import type { Db } from "mongodb";
 import type { ConnectorContext, SettingError, SinkConnector, SinkContext } from "../../../connector/index.ts";
 import type { SinkTarget } from "../../../connector/rows/comparable.ts";
+import { requireOnlyWriter } from "../../../connector/rows/removable-rows.ts";
 import type { RowChange } from "../../../connector/rows/row-change.ts";
 import { type DefinableSink, TableRefused } from "../../../connector/rows/table-definition.ts";
 import type { MarkingSink, TargetMarks } from "../../../connector/rows/target-mark.ts";
@@ -28,6 +29,7 @@ import { createCollectionMarks } from "./collection-marks.ts";
 import { runWriteCommand, writeDocuments } from "./collection-writes.ts";
 import { openComparedCollection } from "./compared-collection.ts";
 import { IdTypeTracker } from "./id-types.ts";
+import { openRemovableCollection } from "./removable-collection.ts";
 import { RowToDocumentConverter } from "./row-documents.ts";
 
 const definitions = {
@@ -112,6 +114,14 @@ export const mongodbSink: SinkConnector<typeof definitions> = rowSink(
             },
             table,
           ),
+        async openRemovable(view) {
+          const database = client.db(databaseOfMongoUrl(config.url));
+          const name = nameOf({ topic: view.topic, source: undefined });
+          const writers = database.collection<{ _id: string; topics?: string[] }>(topicsCollection);
+          requireOnlyWriter((await writers.findOne({ _id: name }))?.topics ?? [], view);
+          const documents = createDocumentConverter(connection, config, () => {});
+          return openRemovableCollection(driver, database.collection(name), documents);
+        },
         [Symbol.asyncDispose]: async () => await connection[Symbol.asyncDispose](),
       };
     },

@@ -8,6 +8,7 @@
 
 import { type Clock, quoteIdentifier, type Timer } from "@samsa/env";
 import type { ReservedSql, Sql } from "postgres";
+import { TaskFailure } from "../../../problems/task-failure.ts";
 import { probeIntervalMs, silenceMsMax, silentConnectionError } from "../../silent-connection.ts";
 import { formatLsn } from "../lsn.ts";
 import { type PgoutputMessage, postgresEpochUs, readPgoutputMessage } from "../pgoutput.ts";
@@ -61,6 +62,9 @@ export interface ReplicationStreamStart {
   /** PostgreSQL 18 skips the changes that are older than the publication. Its warning precedes later messages. */
   onMissingPublication(): void;
 }
+
+/** The SQLSTATE for a slot that another connection reads. */
+export const objectInUse = "55006";
 
 export class ReplicationStream {
   readonly #sql: Sql;
@@ -134,7 +138,8 @@ export class ReplicationStream {
       return new ReplicationStream({ sql, connection }, stream as unknown as ByteStream, clock, start.lsn, probe);
     } catch (error) {
       await sql.end({ timeout: 0 });
-      throw error;
+      const { code, message } = error as NodeJS.ErrnoException;
+      throw code === objectInUse ? new TaskFailure("slot-in-use", message) : error;
     }
   }
 

@@ -3,6 +3,7 @@
 import { createProblem, type Problem } from "@samsa/health/problems";
 import type { SourceContext } from "../../../connector/index.ts";
 import { repairable } from "../../../problems/problem-reporter.ts";
+import { TaskFailure } from "../../../problems/task-failure.ts";
 import { droppedTableProblems } from "../../debezium/dropped-tables.ts";
 import { differentDebeziumKeysProblem } from "../../debezium/earlier-rows.ts";
 import { PositionExpired, PositionLost } from "../../debezium/lost-position.ts";
@@ -173,7 +174,8 @@ export async function prepareInitialPosition(
   const { config: settings, name, sleep } = context;
   const state = await slot.state();
   if (state?.isActive) {
-    throw new Error(
+    throw new TaskFailure(
+      "slot-in-use",
       `the replication slot ${slot.name} is in use by ${state.user || "another connection"}: set another slot.name`,
     );
   }
