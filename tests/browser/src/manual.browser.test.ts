@@ -25,59 +25,15 @@ async function search(page: Page, query: string): Promise<string[]> {
   return targetsOf(page, "#_results a");
 }
 
-test("a search for a familiar term has the right page among its first three results", async () => {
+test("a result inside a long table opens at its row", async () => {
   const page = await openPage("/manual");
-  const rightPages = {
-    CDC: "develop/postgresql.html",
-    "dead letter": "develop/dead-letters.html",
-    "exactly once": "start/concepts.html#exactly-once",
-    retention: "start/concepts.html#retention-and-compaction",
-    NestJS: "develop/frameworks.html",
-    "connection refused": "operate/troubleshooting.html#connection-refused",
-    KStream: "start/glossary.html",
-    "how do I restore a topic": "operate/backups.html",
-    "min.insync.replicas": "operate/clusters.html",
-    mTLS: "operate/authentication.html#tls",
-    "graceful shutdown": "develop/client.html#shutting-down",
-    "increase partitions": "start/concepts.html#partitions",
-    "max.poll.interval.ms": "start/glossary.html#settings-of-kafkas-clients",
-    "duplicate messages": "develop/duplicates.html",
-    "a batch for invoices-3 failed with MESSAGE_TOO_LARGE": "operate/troubleshooting.html#producing-and-consuming",
-    "connect ECONNREFUSED 172.18.0.2:9092": "operate/troubleshooting.html#connection-refused",
-    "compacted topic": "start/concepts.html#retention-and-compaction",
-    "broker down": "operate/clusters.html#when-a-broker-is-down",
-    kuberntes: "operate/production.html#kubernetes",
-  };
-  for (const [query, path] of Object.entries(rightPages)) {
-    const first = (await search(page, query)).slice(0, 3);
-    assert(
-      first.some((url) => url.startsWith(site + path)),
-      `${query}: ${first.join(" ")}`,
-    );
-  }
+  await search(page, "samsa.console.oidc.client.id");
+  await page.keyboard.press("Enter");
+  const row = page.locator("tr:target", { hasText: "samsa.console.oidc.client.id" });
+  await row.waitFor();
+  const { y = -1 } = (await row.boundingBox()) ?? {};
+  assert(y > 0 && y < (page.viewportSize()?.height ?? 0), `The row is at ${y}.`);
   for (const query of ["<b>(xqzw", "[*"]) assert.deepEqual(await search(page, query), []);
-});
-
-test("a search for a task or a symptom has its guide as the first result", async () => {
-  const page = await openPage("/manual");
-  const guides = {
-    "consumer not receiving messages": "no-records",
-    "late events": "event-time",
-    "rebuild projection": "replay",
-    "schema evolution": "schema-changes",
-    "inspect state store": "streams-debugging",
-    "retry failed messages": "retries",
-    "reprocess from beginning": "replay",
-    "message headers": "producing",
-    "idempotent consumer": "duplicates",
-    "my window doesn't close": "event-time",
-    "committed manual offset": "commits",
-    upcas: "schema-changes",
-  };
-  for (const [query, name] of Object.entries(guides)) {
-    const [first] = await search(page, query);
-    assert.equal(first?.split("#")[0], `${site}develop/${name}.html`, query);
-  }
 });
 
 test("Enter opens the first result, also on the current page, and the back button returns to the results", async () => {

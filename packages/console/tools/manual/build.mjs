@@ -27,11 +27,9 @@ const read = (path) => readFileSync(join(root, path));
  */
 export async function buildManual(file) {
   const { version, description } = JSON.parse(read("package.json").toString());
-  const documents = documentFiles();
-  const chapters = chaptersOf(read(contentsSource).toString());
   /** @type {Map<string, string | Uint8Array>} */
   const site = new Map();
-  const pages = documents.filter((path) => path.endsWith(".md")).map((source) => renderPage(source, documents, site));
+  const { pages, chapters } = renderManual(site);
   for (const page of pages) {
     site.set(sitePathOf(page.source), htmlOf(page, chapters, version));
     site.set(page.source, read(page.source));
@@ -54,6 +52,13 @@ export async function buildManual(file) {
   const entries = Array.from(site, ([path, content]) => [path, Buffer.from(content).toString("latin1")]);
   writeFileSync(file, brotliCompressSync(JSON.stringify(Object.fromEntries(entries)), { params: brotliParams }));
   return Object.keys(metafile.inputs);
+}
+
+/** @param {Map<string, string | Uint8Array>} site gets the files that the pages link to */
+export function renderManual(site) {
+  const documents = documentFiles();
+  const pages = documents.filter((path) => path.endsWith(".md")).map((source) => renderPage(source, documents, site));
+  return { pages, chapters: chaptersOf(read(contentsSource).toString()) };
 }
 
 /** @param {string} from @param {string} to */
@@ -85,27 +90,25 @@ function renderPage(source, documents, site) {
  * @param {readonly import("./contents.mjs").Chapter[]} chapters
  * @returns {import("../../src/browser/manual/search.ts").SearchText[]}
  */
-function searchTextsOf(pages, chapters) {
+export function searchTextsOf(pages, chapters) {
   const entries = new Map(chapters.flatMap(({ entries }) => entries.map((entry) => [entry.source, entry])));
   // The index and the contents only repeat the titles and the summaries.
   return pages
     .filter(({ source }) => source !== indexSource && source !== contentsSource)
     .flatMap(({ source, sections }) =>
-      sections.flatMap(({ depth, id, heading, text, symptoms }) => {
-        const place = {
-          path: sitePathOf(source),
-          anchor: depth === 1 ? "" : id,
-          title: sections[0]?.heading ?? "",
-          heading,
-        };
+      sections.flatMap(({ depth, id, heading, text, rows }) => {
+        const place = { path: sitePathOf(source), title: sections[0]?.heading ?? "", heading };
         const summary = depth === 1 ? (entries.get(source)?.summary.replaceAll("`", "") ?? "") : "";
-        // Each row answers a question of its own.
-        const rows = symptoms.map(([symptom = "", ...answer]) => ({
-          ...place,
-          summary: symptom,
-          text: answer.join(" "),
-        }));
-        return [{ ...place, summary, text }, ...rows];
+        return [
+          { ...place, kind: "section", anchor: depth === 1 ? "" : id, summary, text },
+          ...rows.map(({ id: anchor, cells: [first = "", ...others], isSymptom }) => ({
+            ...place,
+            kind: /** @type {"symptom" | "row"} */ (isSymptom ? "symptom" : "row"),
+            anchor,
+            summary: first,
+            text: others.join(" "),
+          })),
+        ];
       }),
     );
 }
@@ -133,7 +136,7 @@ function htmlOf(page, chapters, version) {
 <input class="field" type="search" aria-label="Search the manual" placeholder="Search (/)">
 </header>
 <main>
-<section id="_results" hidden><h1>Search</h1><p class="quiet" role="status"></p><ol></ol></section>
+<section id="_results" hidden><h1>Search</h1><p class="quiet" role="status"></p><ol></ol><p class="quiet">The source files of examples and deployments are not searched.</p></section>
 <article>
 ${page.sections.map(({ html }) => html).join("")}</article>
 </main>

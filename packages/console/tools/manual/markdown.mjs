@@ -11,9 +11,17 @@ import { Marked } from "marked";
 const highlighter = createRequire(import.meta.url)("highlight.js");
 
 /**
- * A heading with the text up to the next one. `symptoms` has the cells of each row of its troubleshooting tables.
- * @typedef {{ depth: number, id: string, heading: string, html: string, text: string, symptoms: string[][] }} Section
+ * A row of a long table, or of a troubleshooting table, with the texts of its cells. It has an anchor of its own.
+ * @typedef {{ id: string, cells: string[], isSymptom: boolean }} Row
  */
+
+/**
+ * A heading with what follows up to the next one. `text` lacks the `rows`.
+ * @typedef {{ depth: number, id: string, heading: string, html: string, text: string, rows: Row[] }} Section
+ */
+
+/** A table with fewer rows fits on the screen below its heading. */
+const longTableRowsMin = 6;
 
 /** @type {Readonly<Record<string, string>>} */
 const entities = { "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;" };
@@ -41,7 +49,9 @@ function textOf(html) {
  */
 export function renderSections(markdown, resolve) {
   const slugger = new Slugger();
-  const marked = new Marked({ renderer: rendererOf(resolve, slugger) });
+  /** @type {Pick<Section, "id" | "rows">} */
+  let section = { id: "", rows: [] };
+  const marked = new Marked({ renderer: rendererOf(resolve, slugger, () => section) });
   /** @type {import("marked").Token[][]} */
   const groups = [];
   for (const token of marked.lexer(markdown)) {
@@ -54,36 +64,26 @@ export function renderSections(markdown, resolve) {
     const heading = textOf(title);
     const id = slugger.slug(heading);
     const linked = title.includes("<a ") ? title : `<a href="#${id}">${title}</a>`;
+    section = { id, rows: [] };
     const body = marked.parser(tokens);
-    const symptoms = tokens
-      .flatMap(symptomRowsOf)
-      .map((cells) => cells.map((cell) => textOf(marked.parseInline(cell.text, { async: false }))));
     return {
+      ...section,
       depth,
-      id,
       heading,
       html: `<h${depth} id="${id}">${linked}</h${depth}>\n${body}`,
-      text: textOf(body),
-      symptoms,
+      text: textOf(body.replace(/<tr id=.*?<\/tr>/g, "")),
     };
   });
-}
-
-/**
- * @param {import("marked").Token} token
- * @returns {import("marked").Tokens.TableCell[][]}
- */
-function symptomRowsOf(token) {
-  return token.type === "table" && /^(symptom|message)/.test(token.header[0].text) ? token.rows : [];
 }
 
 /**
  * What scrolls sideways has a `tabindex`, so that the keyboard can scroll it.
  * @param {(href: string) => string | undefined} resolve
  * @param {Slugger} slugger
+ * @param {() => Pick<Section, "id" | "rows">} currentSection gets the rows of its tables
  * @returns {import("marked").RendererObject}
  */
-function rendererOf(resolve, slugger) {
+function rendererOf(resolve, slugger, currentSection) {
   return {
     link({ href, tokens }) {
       const label = this.parser.parseInline(tokens);
@@ -110,10 +110,17 @@ function rendererOf(resolve, slugger) {
       };
       // The console links to the row of a finding or a problem.
       const hasCodes = header[0]?.text === "code";
+      const isSymptom = /^(symptom|message)/.test(header[0]?.text ?? "");
+      const section = currentSection();
       const body = rows.map((cells) => {
         const codes = (hasCodes && cells[0]?.text.match(/[\w-]+/g)) || [];
         const anchors = codes.map((code) => `<span id="${slugger.slug(code)}"></span>`).join("");
-        return `<tr>${cells.map(cellOf).join("").replace(">", `>${anchors}`)}</tr>\n`;
+        const html = cells.map(cellOf);
+        const content = html.join("").replace(">", `>${anchors}`);
+        if (!isSymptom && rows.length < longTableRowsMin) return `<tr>${content}</tr>\n`;
+        const id = `${section.id}-row-${section.rows.length + 1}`;
+        section.rows.push({ id, cells: html.map(textOf), isSymptom });
+        return `<tr id="${id}">${content}</tr>\n`;
       });
       const head = header.some(({ text }) => text !== "") ? `<thead><tr>${header.map(cellOf).join("")}</thead>` : "";
       return `<div class="scrolls" tabindex="0"><table>${head}<tbody>${body.join("")}</table></div>\n`;

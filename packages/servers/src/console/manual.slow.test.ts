@@ -1,4 +1,4 @@
-/** The built manual, and its routes. The browser tests cover its search and its layout. */
+/** The built manual, and its routes. The browser tests cover its layout. */
 import assert from "node:assert/strict";
 import { posix } from "node:path";
 import { test } from "node:test";

@@ -1,5 +1,5 @@
 /** The search field of the manual. Its results replace the page, and its query is in the URL for the back button. */
-import { createSearch, type Match, type SearchText } from "./search.ts";
+import { createSearch, describeOutcome, type Match, type SearchText } from "./search.ts";
 
 /** Set by search-texts.js. */
 declare const searchTexts: readonly SearchText[];
@@ -13,7 +13,7 @@ const list = results.querySelector("ol") as HTMLElement;
 
 let search: ReturnType<typeof createSearch> | undefined;
 
-/** The texts have a megabyte, so they are loaded on first use. */
+/** The texts have megabytes, so they are loaded on first use. */
 function loadSearch(): ReturnType<typeof createSearch> {
   search ??= new Promise((onload, onerror) => {
     const src = new URL("search-texts.js", siteRoot).href;
@@ -44,9 +44,9 @@ async function showResults(): Promise<void> {
     status.textContent = "The search could not be loaded. Reload the page to try again.";
     return;
   }
-  const matches = find(query);
-  status.textContent = matches.length === 0 ? `No page has “${query}”.` : `Pages with “${query}”:`;
-  list.replaceChildren(...matches.map(itemOf));
+  const outcome = find(query);
+  status.textContent = describeOutcome(query, outcome);
+  list.replaceChildren(...outcome.matches.map(itemOf));
 }
 
 function showQueryOfUrl(): void {

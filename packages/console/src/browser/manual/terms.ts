@@ -11,7 +11,11 @@ const stopWords = new Set(
 const synonyms = [
   "record message",
   "delete deletion remove removal",
+  "add create",
   "change modify",
+  "empty purge",
+  "renew rotate",
+  "broker node",
   "wrong incorrect",
   "stuck hang stall freeze",
   "replay reprocess reread",
@@ -40,10 +44,16 @@ export function wordsOf(text: string): string[] {
   return text.replace(/\b\w+n['’]t\b/g, "not").match(/[\p{L}\p{N}]+/gu) ?? [];
 }
 
+/** The names of settings, flags, metrics and functions, such as `log.dirs`. Their words alone are on many pages. */
+export function identifiersOf(text: string): string[] {
+  return text.match(/(?<![\w.-])(?:--[a-z][\w-]*|[a-z][a-z\d]*(?:[._][a-z\d]+)+)/gi) ?? [];
+}
+
 /** Returns null for a word that says nothing about the subject. */
 export function termOf(word: string): string | null {
   const lower = word.toLowerCase();
   if (lower.length === 1 || stopWords.has(lower)) return null;
+  if (/[._-]/.test(lower)) return lower;
   const stem = stemOf(lower);
   return mainStems.get(stem) ?? stem;
 }
