@@ -31,6 +31,8 @@ test("consume --tail prints the newest records of all partitions in order, also 
     assert.equal(await tail("2", "--partition", "1"), "jl");
     assert.deepEqual([await tail(), await tail("99"), await tail("0")], ["cdefghijkl", "abcdefghijkl", ""]);
     assert.match((await cluster.samsa("consume", "orders", "--tail", "--group", "billing")).stderr, /cannot be used/);
+    await kafka.producer().send("orders", { value: "m", partition: 1, timestamp: 1 });
+    assert.equal(await tail("3"), "klm", "one old timestamp does not hide its partition");
   }));
 
 test("queues add adds its argument or its lines unchanged, and nothing after a mistake", () =>

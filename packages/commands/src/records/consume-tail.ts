@@ -93,9 +93,13 @@ export async function findRanges(
   }));
 }
 
-/** Keeps the order within each partition, also where its timestamps go back. */
+/**
+ * Keeps the order within each partition, also where its timestamps go back. A record counts as no older than the one
+ * before it, so one old timestamp does not hide its partition.
+ */
 function takeNewest(tails: readonly PartitionTail[], count: number): (string | Buffer)[] {
-  const timeOf = ({ records }: PartitionTail): number => records.at(-1)?.timestamp ?? Number.NEGATIVE_INFINITY;
+  const timeOf = ({ records }: PartitionTail): number =>
+    Math.max(...records.slice(-2).map(({ timestamp }) => timestamp));
   const newestFirst: (string | Buffer)[] = [];
   while (newestFirst.length < count) {
     const record = tails.reduce((newest, tail) => (timeOf(tail) > timeOf(newest) ? tail : newest)).records.pop();

@@ -35,6 +35,8 @@ export interface RecordSearchState {
   readonly isFull: boolean;
   /** Whether keys or values of 8 bytes were searched without their schemas, because the registry has failed. */
   readonly lacksSchemas: boolean;
+  /** The end of the range in each partition. */
+  readonly ends: readonly PartitionPosition[];
   /** The positions up to which a following search continues, as its `until`. */
   readonly next: readonly PartitionPosition[];
 }
@@ -56,7 +58,7 @@ export const search = defineLiveFeed({
     const windowOf = knownKeyWindows(context, input.topic);
     const keep = (partition: number, record: RawRecord) => toRecordDto(partition, record, context.schemas, windowOf);
     const matches = await searchNewestFirst(reader, input, { query, countMax: foundMax, turns, keep });
-    const total = matches.left;
+    const { left: total, positions: ends } = matches;
     let count = 0;
     for (let isDone = false; !isDone && !signal.aborted;) {
       await matches.search();
@@ -73,6 +75,7 @@ export const search = defineLiveFeed({
         found,
         isDone,
         isFull,
+        ends,
         next: positions,
         lacksSchemas: numberFallback.isUsed,
       });

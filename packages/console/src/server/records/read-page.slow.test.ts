@@ -33,14 +33,16 @@ const move: fc.Arbitrary<Move> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ partition, deletes: fc.integer({ min: 1, max: 10 }) }) },
 );
 
-/** The specification of the merge: the next record has the lowest timestamp, then the lowest partition. */
+/** The specification of the merge: the next record or its successor has the lowest timestamp, then the lowest partition. */
 function merged(logs: readonly (readonly FakeRecord[])[], direction: PagingDirection): FakeRecord[] {
   const sign = direction === "newer" ? 1 : -1;
   const left = logs.map((log) => (direction === "newer" ? [...log] : log.toReversed()));
   const all: FakeRecord[] = [];
   for (;;) {
-    const heads = left.flatMap(([head]) => (head === undefined ? [] : [head]));
-    const [next] = heads.toSorted((a, b) => sign * (a.timestamp - b.timestamp || a.partition - b.partition));
+    const heads = left.flatMap(([head, following = head]) =>
+      head && following ? [{ head, time: Math.min(sign * head.timestamp, sign * following.timestamp) }] : [],
+    );
+    const next = heads.toSorted((a, b) => a.time - b.time || sign * (a.head.partition - b.head.partition))[0]?.head;
     if (next === undefined) return all;
     all.push(next);
     left[next.partition]?.shift();
@@ -72,14 +74,14 @@ test("paging through records in both directions matches what a consumer reads, d
         const ahead = partitions.map(({ readable }) => readable.filter(isAhead));
         const expected = merged(ahead, direction);
         const sources = await openRecordSources(reader, { from, direction, count: limit });
-        const { records: taken, isAtEnd } = await readRecordPage(sources, direction, limit);
+        const { records: taken, next, isAtEnd } = await readRecordPage(sources, direction, limit);
         const inOrder = direction === "newer" ? taken : taken.toReversed();
         assert.deepEqual(
           inOrder.map(({ partition: of, record }) => [of, record.offset, record.timestamp]),
           expected.slice(0, limit).map((record) => [record.partition, record.offset, record.timestamp]),
         );
         assert.equal(isAtEnd, expected.length <= limit);
-        from = sources.map(({ partition: of, position }) => ({ partition: of, offset: position }));
+        from = [...next];
         // Records ahead that were not returned are still ahead.
         assert.deepEqual(ahead.flat().filter(isAhead).length, Math.max(0, expected.length - limit));
       }

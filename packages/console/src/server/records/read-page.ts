@@ -1,9 +1,14 @@
 /**
  * Merges the records of several partitions by timestamp. The order within a partition never changes, whatever its
  * timestamps are. For equal timestamps the lower partition comes first, so both directions have the same order.
+ *
+ * A record whose timestamp is out of order would hold back the rest of its partition. On a page, it therefore takes the
+ * time of the record that follows it.
  */
 import type { RawRecord } from "@samsa/client/internals";
+import { LookaheadSource } from "./lookahead-source.ts";
 import type { RecordSource } from "./record-source.ts";
+import type { PartitionPosition } from "./to-record-dto.ts";
 
 export type PagingDirection = "newer" | "older";
 
@@ -26,13 +31,21 @@ export async function findSourceWithNextRecord(
 
 function comesFirst(source: RecordSource, next: RecordSource | undefined, direction: PagingDirection): boolean {
   if (next?.head === undefined || source.head === undefined) return true;
-  const difference = source.head.timestamp - next.head.timestamp || source.partition - next.partition;
+  const difference =
+    timeOf(source.head, source.following, direction) - timeOf(next.head, next.following, direction) ||
+    source.partition - next.partition;
   return direction === "newer" ? difference < 0 : difference > 0;
+}
+
+function timeOf(head: RawRecord, following: RawRecord | undefined, direction: PagingDirection): number {
+  return (direction === "newer" ? Math.min : Math.max)(head.timestamp, (following ?? head).timestamp);
 }
 
 export interface MergedRecordPage {
   /** In log order, in both directions. */
   readonly records: readonly RecordWithPartition[];
+  /** The positions of the next page in the same direction. */
+  readonly next: readonly PartitionPosition[];
   /** Whether there were no more records in this direction. */
   readonly isAtEnd: boolean;
 }
@@ -42,10 +55,11 @@ export interface MergedRecordPage {
  * does not respond. The following page rejects with the reason then.
  */
 export async function readRecordPage(
-  sources: readonly RecordSource[],
+  opened: readonly RecordSource[],
   direction: PagingDirection,
   limit: number,
 ): Promise<MergedRecordPage> {
+  const sources = opened.map((source) => new LookaheadSource(source));
   const records: RecordWithPartition[] = [];
   let isAtEnd = false;
   try {
@@ -61,5 +75,5 @@ export async function readRecordPage(
     if (records.length === 0) throw error;
   }
   if (direction === "older") records.reverse();
-  return { records, isAtEnd };
+  return { records, next: sources.map(({ partition, position }) => ({ partition, offset: position })), isAtEnd };
 }

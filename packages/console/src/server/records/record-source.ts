@@ -9,6 +9,8 @@ export interface RecordSource {
   readonly partition: number;
   /** The next record; undefined before `fill` and at the end. */
   readonly head: RawRecord | undefined;
+  /** The record after the head, if the source reads ahead. */
+  readonly following?: RawRecord | undefined;
   readonly position: number;
   /** Whether there are no more records. */
   readonly isOver: boolean;

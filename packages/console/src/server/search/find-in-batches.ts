@@ -56,7 +56,7 @@ export async function findMatchesInBatches(
 ): Promise<void> {
   const take: Take = (record, readable = record) => {
     if (record.offset < from || record.offset >= end) return;
-    if (query.matches?.(partition, readable) !== false) found(record);
+    if (meetsConditions(query, partition, readable)) found(record);
   };
   try {
     for (const bounds of iterateCompleteBatches(bytes, aborted)) {
@@ -81,9 +81,13 @@ export async function findMatchesInRecords(
   const found: RawRecord[] = [];
   const candidates = records.map((record) => ({ record, namesSchema: true }));
   await takeMatches(candidates, query, (record, readable = record) => {
-    if (query.matches?.(partition, readable) !== false) found.push(record);
+    if (meetsConditions(query, partition, readable)) found.push(record);
   });
   return found;
+}
+
+function meetsConditions({ sinceMs, matches }: SearchQuery, partition: number, record: RawRecord): boolean {
+  return (sinceMs === undefined || record.timestamp >= sinceMs) && matches?.(partition, record) !== false;
 }
 
 async function findInBatch(

@@ -18,6 +18,8 @@ export const searchQuerySchema = {
   in: Type.Optional(Type.Array(Type.Enum(["key", "value", "headers"]), { minItems: 1 })),
   /** Conditions on fields, such as `total > 100 and city = "Oslo"`, or an expression in CEL. */
   filter: Type.Optional(Type.String({ minLength: 1, maxLength: 10_000 })),
+  /** Only records with at least this timestamp. */
+  sinceMs: Type.Optional(Type.Integer()),
   /** The search is case-insensitive by default. */
   matchCase: Type.Optional(Type.Boolean()),
 };
@@ -33,6 +35,7 @@ export interface SearchQuery {
   readonly numberFallback?: SchemalessNumberFallback;
   /** A further condition for records with all texts, in the form in which they are read. */
   readonly matches: ((partition: number, record: RawRecord) => boolean) | undefined;
+  readonly sinceMs?: number | undefined;
   /** The bytes of the key that all matches have. */
   readonly key?: Buffer | undefined;
   /** Reads the records with that key from the topic's index, in place of a scan. */
@@ -46,13 +49,13 @@ export interface TextSearchQuery {
 
 const allParts = ["key", "value", "headers"] as const;
 
-export function hasSearchCriteria({ text, filter }: SearchQueryInput): boolean {
-  return text !== undefined || filter !== undefined;
+export function hasSearchCriteria({ text, filter, sinceMs }: SearchQueryInput): boolean {
+  return text !== undefined || filter !== undefined || sinceMs !== undefined;
 }
 
 /** Throws KafkaError if the filter is invalid. `context`: undefined if no record names a schema. */
 export function compileSearchQuery(
-  { text, in: parts = [...allParts], filter, matchCase = false }: SearchQueryInput,
+  { text, in: parts = [...allParts], filter, sinceMs, matchCase = false }: SearchQueryInput,
   context?: SearchQuery["context"],
 ): SearchQuery {
   const expected = (texts: readonly string[], inParts: readonly RecordPart[], isExact: boolean): TextSearchQuery[] =>
@@ -65,6 +68,7 @@ export function compileSearchQuery(
     members === undefined || partsOf(record, parts).some((bytes) => members.isIn(parseJsonOrNull(bytes)));
   return {
     context,
+    sinceMs,
     texts: [...ofText, ...ofFilter],
     key: onlyBytesOf(condition?.key, context),
     matches:

@@ -1,6 +1,8 @@
 /** Pages of records from a real node. */
+
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { type RecordSearchState, search } from "../../live/search.ts";
 import { countConsumableRecords } from "../../records/count-consumable-records.ts";
 import type { PartitionPosition, RecordDto } from "../../records/to-record-dto.ts";
 import { type ConsoleTestNode, startConsoleTestNode } from "../../testing/console-node.ts";
@@ -45,6 +47,34 @@ test("record pages of several partitions are merged by timestamp, identically in
   assert.deepEqual(await walk("orders", "newer", 7), expected);
   assert.deepEqual(await walk("orders", "older", 7), expected);
   assert.deepEqual(await walk("orders", "older", 1000), expected);
+});
+
+test("a record with a wrong timestamp hides its partition neither from a jump nor from the ends of the list", async () => {
+  const { context } = running;
+  const topic = "clocks";
+  await context.admin.topics.create([{ name: topic, partitions: 2 }]);
+  const producer = context.kafka.producer();
+  producer.send(topic, { value: "early with a late time", partition: 0, timestamp: 900_000 });
+  for (let time = 1000; time < 3000; time++)
+    producer.send(topic, { value: `${time}`, partition: time % 2, timestamp: time });
+  producer.send(topic, { value: "late with an early time", partition: 1, timestamp: 5 });
+  await producer.flush();
+  const read = async (at: "start" | "end" | { time: number }, direction: "newer" | "older") => {
+    const from = [...(await findPositions.handle(context, { topic, at, ignoresOutliers: true }))];
+    return (await readRecords.handle(context, { topic, from, direction, limit: 3 })).records.map(textOf);
+  };
+  for (const time of [1006, 1020, 1038, 1039, 1040, 1500, 2001, 2980]) {
+    assert.deepEqual(await read({ time }, "newer"), [time, time + 1, time + 2].map(String));
+    assert.deepEqual(await read({ time }, "older"), [time - 3, time - 2, time - 1].map(String));
+  }
+  assert.deepEqual(await read("start", "newer"), ["early with a late time", "1000", "1001"]);
+  assert.deepEqual(await read("end", "older"), ["2998", "2999", "late with an early time"]);
+
+  const from = [...(await findPositions.handle(context, { topic, at: { time: 2998 } }))];
+  const found: (string | null)[] = [];
+  const take = (state: RecordSearchState): void => void found.push(...state.found.map(textOf));
+  await search.run(context, { topic, from, sinceMs: 2998 }, take, new AbortController().signal);
+  assert.deepEqual(found.sort(), ["2998", "2999", "early with a late time"]);
 });
 
 /** What a consumer reads from the topic's only partition, up to the record with this value. */

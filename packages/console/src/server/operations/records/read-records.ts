@@ -38,7 +38,7 @@ export const readRecords = defineApiOperation({
   async handle(context, { topic, from, direction, limit, isolation }): Promise<RecordPage> {
     const reader = new RandomAccessReader(context, { topic, isolation });
     const sources = await openRecordSources(reader, { from, direction, count: limit });
-    const { records, isAtEnd } = await readRecordPage(sources, direction, limit);
+    const { records, next, isAtEnd } = await readRecordPage(sources, direction, limit);
     await prefetchRecordSchemas(
       context,
       records.map(({ record }) => record),
@@ -46,7 +46,7 @@ export const readRecords = defineApiOperation({
     const windowOf = await loadKeyWindows(context, topic, records);
     return {
       records: records.map(({ partition, record }) => toRecordDto(partition, record, context.schemas, windowOf)),
-      next: sources.map(({ partition, position }) => ({ partition, offset: position })),
+      next,
       isAtEnd,
     };
   },
