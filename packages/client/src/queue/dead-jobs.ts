@@ -90,12 +90,15 @@ export class DeadJobs {
     return jobs;
   }
 
-  /** Yields all dead jobs, the oldest first. */
-  async *scan(deadline: Deadline): AsyncGenerator<DeadJob> {
+  /** Yields the dead jobs that have the text, in upper or lower case, the oldest first. */
+  async *scan(deadline: Deadline, text = ""): AsyncGenerator<DeadJob> {
+    const wanted = text.toLowerCase();
+    const hasText = (part: string | Buffer | null | undefined) => part?.toString().toLowerCase().includes(wanted);
     for (const range of await this.#readRanges())
       for await (const records of this.#batches(range, deadline))
         for (const record of records) {
           const { id, group, attempt, error = "", stack = null } = readJobFields(record);
+          if (wanted !== "" && ![id, group, error, stack, record.value].some(hasText)) continue;
           const value = record.value?.toString("utf8", 0, shownValueBytesMax) ?? null;
           yield { id, ...(group && { group }), attempts: attempt, error, stack, timestamp: record.timestamp, value };
         }

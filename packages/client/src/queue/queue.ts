@@ -266,11 +266,12 @@ export class Queue<Value, Input = never> {
   }
 
   /**
-   * Like `deadJobs`, for a tool that searches all of them without keeping them in memory.
+   * Like `deadJobs`, for a tool that searches all of them without keeping them in memory. `text` is looked for in
+   * the id, the group, the error, the stack and the whole value.
    * @internal
    */
-  scanDeadJobs(): AsyncIterable<DeadJob> {
-    return this.#dead.scan(this.#deadline({}));
+  scanDeadJobs(text?: string): AsyncIterable<DeadJob> {
+    return this.#dead.scan(this.#deadline({}), text);
   }
 
   /** Makes the jobs that are dead now pending again, with all their attempts. Resolves with their number. */
