@@ -181,3 +181,29 @@ test("a queue's page adds, finds and cancels jobs with ids, shows their groups, 
   await page.getByRole("row", { name: "4 internal topics of the queue hooks" }).waitFor();
   await page.close();
 });
+
+test("the search of dead jobs covers causes and whole values, and is in the URL with its page", async () => {
+  const scans = kafka.queue<string>("scans");
+  await Promise.all(Array.from({ length: 30 }, (_, index) => scans.add(`${"x".repeat(3000)} tail-${index}.`)));
+  let failed = 0;
+  await scans.work(({ value }) => {
+    if (++failed === 30) void scans.close();
+    throw new PermanentError("failed", { cause: new Error(`cause of ${value.slice(3001)}`.replace("tail", "job")) });
+  });
+  const page = await openPage("/queues/scans");
+  const dead = page.getByRole("region", { name: "Dead jobs", exact: true });
+  for (const text of ["TAIL-7.", "cause of job-12."]) {
+    await page.getByLabel("Find dead jobs").fill("");
+    await dead.getByText("Page 1: 25 of 30").waitFor();
+    await page.getByLabel("Find dead jobs").fill(text);
+    await dead.getByText("Page 1: 1 of 30").waitFor();
+  }
+  await page.getByLabel("Find dead jobs").fill("cause of");
+  await dead.getByRole("button", { name: "Next page" }).click();
+  await page.reload();
+  await dead.getByText("Page 2: 5 of 30").waitFor();
+  assert.equal(await page.getByLabel("Find dead jobs").inputValue(), "cause of");
+  await page.getByRole("button", { name: "Redrive …" }).click();
+  await page.getByText("The queue has 30 dead jobs now.").waitFor();
+  await page.close();
+});

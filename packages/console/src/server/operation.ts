@@ -6,9 +6,11 @@ import type { Static, TSchema } from "typebox";
 import type { ConsoleContext } from "./context.ts";
 import type { RequiredPermissions } from "./failure.ts";
 
-interface Operation<Input extends TSchema, Output> {
+type Access = "read" | "write";
+
+interface Operation<Input extends TSchema, Output, Kind extends Access> {
   /** A read-only console refuses all operations that write. */
-  readonly access: "read" | "write";
+  readonly access: Kind;
   /** Whether the input has a password, so that it must come over an encrypted connection or from this machine. */
   hasSecrets?(input: Static<Input>): boolean;
   readonly input: Input;
@@ -22,7 +24,7 @@ interface Operation<Input extends TSchema, Output> {
  * compiler.
  */
 export interface UntypedApiOperation {
-  readonly access: "read" | "write";
+  readonly access: Access;
   hasSecrets?(input: never): boolean;
   readonly input: TSchema;
   needs?(input: never): RequiredPermissions;
@@ -30,8 +32,8 @@ export interface UntypedApiOperation {
 }
 
 /** Lets the compiler infer the types of an operation. */
-export function defineApiOperation<Input extends TSchema, Output>(
-  definition: Operation<Input, Output>,
+export function defineApiOperation<Input extends TSchema, Output, Kind extends Access>(
+  definition: Operation<Input, Output, Kind>,
 ): typeof definition {
   return definition;
 }

@@ -27,12 +27,29 @@ export class RefusedError extends Error {
   }
 }
 
-export function callApi<Name extends keyof ApiOperations>(
+type ChangeName = {
+  [Name in keyof ApiOperations]: ApiOperations[Name]["access"] extends "write" ? Name : never;
+}[keyof ApiOperations];
+
+/** Makes a change. Pages read with `reading.ts`. */
+export function callApi<Name extends ChangeName>(name: Name, input: ApiInput<Name>): Promise<ApiResult<Name>> {
+  return post(name, input);
+}
+
+export type ReadApi = <Name extends keyof ApiOperations>(
   name: Name,
   input: ApiInput<Name>,
   signal?: AbortSignal,
-): Promise<ApiResult<Name>> {
-  return post(name, input, signal);
+) => Promise<ApiResult<Name>>;
+
+/** One request, which is neither repeated nor marked as outdated. The linter keeps it out of pages. */
+export const readApi: ReadApi = post;
+
+/** Returns the whole key, value or header at a `recordDownloadUrl`. */
+export async function downloadRecordPart(address: string): Promise<Uint8Array> {
+  const response = await fetch(address).catch(() => undefined);
+  if (!response?.ok) throw new Error("The record no longer exists, or the server does not respond.");
+  return new Uint8Array(await response.arrayBuffer());
 }
 
 export function fetchCurrentUser(): Promise<CurrentUser> {
@@ -58,19 +75,21 @@ export async function signOut(): Promise<void> {
 }
 
 async function post<Result>(name: string, input: object, signal?: AbortSignal): Promise<Result> {
-  const response = await fetch(`${basePath}/api/${name}`, {
-    method: "POST",
-    headers: { "content-type": "application/json" },
-    body: JSON.stringify(input),
-    ...(signal && { signal }),
-  }).catch((error: unknown) => {
+  const noServer = (error: unknown): never => {
     if (signal?.aborted) throw error;
     throw new RefusedError({
       code: "NO_SERVER",
       message: "The console's server does not respond. Is it still running?",
     });
-  });
-  const result = (await response.json()) as { result: Result; error?: ErrorDto & { message?: string } };
+  };
+  const response = await fetch(`${basePath}/api/${name}`, {
+    method: "POST",
+    headers: { "content-type": "application/json" },
+    body: JSON.stringify(input),
+    ...(signal && { signal }),
+  }).catch(noServer);
+  // While the server is down, a proxy responds with a page of its own.
+  const result = (await response.json().catch(noServer)) as { result: Result; error?: ErrorDto };
   if (!response.ok) throw new RefusedError(result.error ?? { code: "REFUSED", message: response.statusText });
   return result.result;
 }

@@ -1,7 +1,8 @@
 /** The frame around every view: the navigation, the name of the cluster, and the view for the current path. */
-import { Suspense } from "react";
+
 import { Link, Redirect, Route, Switch, useLocation } from "wouter";
 import type { ClusterList } from "../../server/context.ts";
+import { ErrorNotice } from "./parts/notices.tsx";
 import "./app.css";
 import "./parts/parts.css";
 import { BrokerPage } from "./pages/cluster/broker-page.tsx";
@@ -80,7 +81,7 @@ interface AppProps {
 
 export function App({ userName, clusters }: AppProps) {
   const [location] = useLocation();
-  const { data: shown } = useConsoleInfo();
+  const { data: shown, error } = useConsoleInfo();
   return (
     <>
       <a className="skip" href="#view">
@@ -107,43 +108,40 @@ export function App({ userName, clusters }: AppProps) {
         {userName !== null && <CurrentUserName name={userName} />}
       </header>
       <main id="view" tabIndex={-1}>
-        <Suspense>
-          <Switch>
-            <Route path="/" component={OverviewPage} />
-            <Route path="/brokers/:id">{({ id }) => <Redirect to={`/cluster/${id}`} replace />}</Route>
-            <Route path="/cluster" component={ClusterPage} />
-            <Route path="/cluster/:id">{({ id }) => <BrokerPage key={id} id={id} />}</Route>
-            <Route path="/connectors" component={ConnectorsPage} />
-            <Route path="/connectors/add" component={AddConnectorPage} />
-            <Route path="/connectors/:name/settings" component={EditConnectorPage} />
-            <Route path="/connectors/:name" component={ConnectorPage} />
-            <Route path="/flow" component={FlowPage} />
-            <Route path="/queries/:id" component={QueryPage} />
-            <Route path="/views" component={ViewsPage} />
-            <Route path="/views/:name" component={ViewPage} />
-            <Route path="/live-queries" component={LiveQueriesPage} />
-            <Route path="/schemas" component={SchemasPage} />
-            <Route path="/schemas/add" component={NewSubjectPage} />
-            <Route path="/schemas/:subject" component={SubjectPage} />
-            <Route path="/schemas/:subject/new" component={NewVersionPage} />
-            <Route path="/sql" component={SqlPage} />
-            <Route path="/tables" component={TablesPage} />
-            <Route path="/tables/:topic" component={TablePage} />
-            <Route path="/applications/:name" component={ApplicationPage} />
-            <Route path="/groups" component={GroupsPage} />
-            <Route path="/groups/:name" component={GroupPage} />
-            <Route path="/groups/:name/reset" component={ResetOffsetsPage} />
-            <Route path="/queues" component={QueuesPage} />
-            <Route path="/queues/:name" component={QueuePage} />
-            <Route path="/users" component={AccessPage} />
-            <Route path="/topics" component={TopicsPage} />
-            <Route path="/topics/:topic/settings">
-              {({ topic }) => <TopicSettingsPage key={topic} topic={topic} />}
-            </Route>
-            <Route path="/topics/:topic">{({ topic }) => <TopicPage key={topic} topic={topic} />}</Route>
-            <Route>Page not found.</Route>
-          </Switch>
-        </Suspense>
+        {error !== null && <ErrorNotice error={error} />}
+        <Switch>
+          <Route path="/" component={OverviewPage} />
+          <Route path="/brokers/:id">{({ id }) => <Redirect to={`/cluster/${id}`} replace />}</Route>
+          <Route path="/cluster" component={ClusterPage} />
+          <Route path="/cluster/:id">{({ id }) => <BrokerPage key={id} id={id} />}</Route>
+          <Route path="/connectors" component={ConnectorsPage} />
+          <Route path="/connectors/add" component={AddConnectorPage} />
+          <Route path="/connectors/:name/settings" component={EditConnectorPage} />
+          <Route path="/connectors/:name" component={ConnectorPage} />
+          <Route path="/flow" component={FlowPage} />
+          <Route path="/queries/:id" component={QueryPage} />
+          <Route path="/views" component={ViewsPage} />
+          <Route path="/views/:name" component={ViewPage} />
+          <Route path="/live-queries" component={LiveQueriesPage} />
+          <Route path="/schemas" component={SchemasPage} />
+          <Route path="/schemas/add" component={NewSubjectPage} />
+          <Route path="/schemas/:subject" component={SubjectPage} />
+          <Route path="/schemas/:subject/new" component={NewVersionPage} />
+          <Route path="/sql" component={SqlPage} />
+          <Route path="/tables" component={TablesPage} />
+          <Route path="/tables/:topic" component={TablePage} />
+          <Route path="/applications/:name" component={ApplicationPage} />
+          <Route path="/groups" component={GroupsPage} />
+          <Route path="/groups/:name" component={GroupPage} />
+          <Route path="/groups/:name/reset" component={ResetOffsetsPage} />
+          <Route path="/queues" component={QueuesPage} />
+          <Route path="/queues/:name" component={QueuePage} />
+          <Route path="/users" component={AccessPage} />
+          <Route path="/topics" component={TopicsPage} />
+          <Route path="/topics/:topic/settings">{({ topic }) => <TopicSettingsPage key={topic} topic={topic} />}</Route>
+          <Route path="/topics/:topic">{({ topic }) => <TopicPage key={topic} topic={topic} />}</Route>
+          <Route>Page not found.</Route>
+        </Switch>
       </main>
     </>
   );

@@ -24,17 +24,14 @@ export interface FeedSubscription {
 
 const reconnectMs = 1000;
 
-const noResponse = "The console's server does not respond. Retrying …";
+const noResponse = "The console's server does not respond.";
 
-/** Returns why the WebSocket fails: if the server responds to other requests, a proxy is blocking it. */
+/** Returns why the WebSocket fails: if the server accepts other requests, a proxy is blocking it. */
 async function reasonForSilence(): Promise<string> {
-  const responses = await fetchCurrentUser().then(
-    () => true,
-    () => false,
-  );
-  return responses
-    ? "The console's server responds, but a proxy does not forward WebSockets. It must forward the headers Host, Upgrade and Connection."
-    : noResponse;
+  const user = await fetchCurrentUser().catch(() => undefined);
+  if (user === undefined) return noResponse;
+  if (user.signsIn && user.name === null) return "Your sign-in has ended.";
+  return "The console's server responds, but a proxy does not forward WebSockets. It must forward the headers Host, Upgrade and Connection.";
 }
 
 class LiveConnection {
@@ -70,9 +67,9 @@ class LiveConnection {
     };
     socket.onmessage = ({ data }) => this.#take(JSON.parse(data as string));
     socket.onclose = async () => {
-      const lost = { code: "NO_SERVER", message: wasOpen ? noResponse : await reasonForSilence() };
+      const reason = wasOpen ? noResponse : await reasonForSilence();
       for (const [id, { failed, isOnce }] of this.#followers) {
-        failed(new RefusedError(lost));
+        failed(new RefusedError({ code: "NO_SERVER", message: isOnce ? reason : `${reason} Retrying …` }));
         if (isOnce) this.#followers.delete(id);
       }
       setTimeout(() => this.#reconnect(), reconnectMs);
@@ -130,8 +127,8 @@ interface Followed<State> {
 const periodicFeeds: ReadonlySet<keyof LiveFeeds> = new Set(["topicLog", "groupProgress"]);
 
 /**
- * Subscribes to the feed while the view is shown. With `undefined` as input there is no subscription. A periodic feed
- * starts again after a failure, so a page notices that its brokers or its topic are back.
+ * Subscribes to the feed while the view is shown. With `undefined` as input there is no subscription. The feed starts
+ * again after a failure, so a page notices that its brokers, its servers or its topic are back.
  */
 export function useFeed<Name extends keyof LiveFeeds>(
   name: Name,
@@ -140,7 +137,6 @@ export function useFeed<Name extends keyof LiveFeeds>(
   const key = JSON.stringify(input);
   const none = { key, readMs: 0, error: null };
   const [last, setLast] = useState<Followed<FeedState<Name>>>(none);
-  const isPeriodic = periodicFeeds.has(name);
   useEffect(() => {
     if (key === undefined) return;
     let retry: ReturnType<typeof setTimeout> | undefined;
@@ -152,7 +148,7 @@ export function useFeed<Name extends keyof LiveFeeds>(
         failed(error) {
           setLast((before) => ({ ...(before.key === key ? before : { key, readMs: 0 }), error }));
           // The connection restores its feeds itself. The brokers log each refused request as a denial.
-          if (!isPeriodic || error.code === "NO_SERVER" || isPermissionError(error)) return;
+          if (error.code === "NO_SERVER" || isPermissionError(error)) return;
           subscription.close();
           retry = setTimeout(() => (subscription = follow()), reconnectMs);
         },
@@ -162,8 +158,8 @@ export function useFeed<Name extends keyof LiveFeeds>(
       clearTimeout(retry);
       subscription.close();
     };
-  }, [name, key, isPeriodic]);
+  }, [name, key]);
   const { data, readMs, error }: Followed<FeedState<Name>> = last.key === key ? last : none;
-  const isOverdue = useIsOverdue(isPeriodic && key !== undefined ? `${key} ${readMs}` : undefined);
+  const isOverdue = useIsOverdue(periodicFeeds.has(name) && key !== undefined ? `${key} ${readMs}` : undefined);
   return readingOf(data, readMs, error ?? (isOverdue ? overdueError : null));
 }

@@ -1,12 +1,13 @@
 /**
  * Where pages get their data. A reading says whether its data is current, so no page decides that by itself.
  *
- * Invariant: data is only current if the last request for it has succeeded, and the next one is not overdue.
+ * Invariants: data is only current if the last request for it has succeeded, and the next one is not overdue. A failed
+ * request is repeated until it succeeds, unless a permission is missing.
  */
 import { keepPreviousData, skipToken, useQuery, useQueryClient } from "@tanstack/react-query";
-import { createContext, use, useEffect, useState } from "react";
+import { createContext, use, useCallback, useEffect, useEffectEvent, useState } from "react";
 import type { ApiOperations } from "../../server/operations/index.ts";
-import { type ApiInput, type ApiResult, callApi, RefusedError } from "./api.ts";
+import { type ApiInput, type ApiResult, type ReadApi, RefusedError, readApi } from "./api.ts";
 
 export type Reading<Data> =
   | { readonly state: "loading"; readonly data: undefined; readonly error: null }
@@ -38,32 +39,59 @@ export function readingOf<Data>(data: Data | undefined, readMs: number, error: E
 /** The id of the topic that the components below show. It is part of their cache keys, because a name can be used again. */
 export const TopicId = createContext<string | null>(null);
 
-export type ApiReading<Name extends keyof ApiOperations> = Reading<ApiResult<Name>> & { refetch(): Promise<unknown> };
+type Refetchable<Data> = Reading<Data> & {
+  /** Whether the data is still that of the previous input, with `keepsPrevious`. */
+  readonly isPrevious: boolean;
+  refetch(): Promise<unknown>;
+};
 
-interface ApiOptions<Data> {
-  /** The pause between requests; none by default. */
+export type ApiReading<Name extends keyof ApiOperations> = Refetchable<ApiResult<Name>>;
+
+interface ReadingOptions<Data> {
+  /** The pause between requests; five seconds by default. False is for data that cannot change, or that a form edits. */
   readonly refreshMs?: number | false | ((data: Data | undefined) => number | false);
   /** Shows the result for the previous input until the new one arrives. Only for a filter or a page of the same list. */
   readonly keepsPrevious?: boolean;
+  /** Never begins with the data of an earlier visit, however recent that is. */
+  readonly startsEmpty?: boolean;
+  /** By default a hidden tab sends no requests. */
+  readonly refreshesWhenHidden?: boolean;
 }
 
+export const defaultRefreshMs = 5000;
+/** The pause after a failure. */
+const retryMs = 2000;
 /** A page that is opened later than this starts empty, and not with what was true during the last visit. */
 const keptMs = 5000;
+
+/** The brokers log each refused request as a denial. */
+const isWorthRetrying = (error: Error | null | undefined): boolean => error != null && !isPermissionError(error);
 
 /** Calls an operation that reads. With `undefined` as input there is no request. */
 export function useApi<Name extends keyof ApiOperations>(
   name: Name,
   input: ApiInput<Name> | undefined,
-  { refreshMs = false, keepsPrevious = false }: ApiOptions<ApiResult<Name>> = {},
+  options?: ReadingOptions<ApiResult<Name>>,
 ): ApiReading<Name> {
-  const queryKey = [name, input, use(TopicId)];
-  const { data, dataUpdatedAt, error, isFetching, isPlaceholderData, refetch } = useQuery<ApiResult<Name>>({
+  return useReading([name, input], input === undefined ? undefined : (read) => read(name, input), options);
+}
+
+/** Like `useApi`, for data that takes several requests. Another `identity` is other data. */
+export function useReading<Data>(
+  identity: readonly unknown[],
+  load: ((read: ReadApi) => Promise<Data>) | undefined,
+  options: ReadingOptions<Data> = {},
+): Refetchable<Data> {
+  const { refreshMs = defaultRefreshMs, keepsPrevious, startsEmpty, refreshesWhenHidden = false } = options;
+  const pauseMsAfter = (last: Data | undefined) => (typeof refreshMs === "function" ? refreshMs(last) : refreshMs);
+  const queryKey = [...identity, use(TopicId)];
+  const { data, dataUpdatedAt, error, isFetching, isPlaceholderData, refetch } = useQuery<Data>({
     queryKey,
-    queryFn: input === undefined ? skipToken : ({ signal }) => callApi(name, input, signal),
-    refetchInterval: ({ state }) => (typeof refreshMs === "function" ? refreshMs(state.data) : refreshMs),
-    // A hidden tab sends no requests.
-    refetchOnWindowFocus: refreshMs !== false,
-    gcTime: keptMs,
+    queryFn: load === undefined ? skipToken : ({ signal }) => load((name, input) => readApi(name, input, signal)),
+    refetchInterval: ({ state }) => (isWorthRetrying(state.error) ? retryMs : pauseMsAfter(state.data)),
+    refetchIntervalInBackground: refreshesWhenHidden,
+    refetchOnWindowFocus: ({ state }) => pauseMsAfter(state.data) !== false,
+    gcTime: startsEmpty ? 0 : keptMs,
     ...(keepsPrevious && { placeholderData: keepPreviousData }),
   });
   const key = JSON.stringify([queryKey, dataUpdatedAt]);
@@ -72,7 +100,18 @@ export function useApi<Name extends keyof ApiOperations>(
   const [failure, setFailure] = useState<{ readonly key: string; readonly error: Error }>();
   if (error !== null && error !== failure?.error) setFailure({ key, error });
   const reason = error ?? (failure?.key === key ? failure.error : isOverdue ? overdueError : null);
-  return { ...readingOf(isPlaceholderData && reason !== null ? undefined : data, dataUpdatedAt, reason), refetch };
+  const reading = readingOf(isPlaceholderData && reason !== null ? undefined : data, dataUpdatedAt, reason);
+  return { ...reading, isPrevious: isPlaceholderData, refetch };
+}
+
+/** Calls `retry` a moment after each failure, for work that continues where it has failed. */
+export function useRetry(error: Error | undefined, retry: () => void): void {
+  const onDue = useEffectEvent(retry);
+  useEffect(() => {
+    if (!isWorthRetrying(error)) return;
+    const timer = setTimeout(() => onDue(), retryMs);
+    return () => clearTimeout(timer);
+  }, [error]);
 }
 
 /** Whether the same thing has been awaited for too long. `awaited` identifies it, and is undefined while nothing is. */
@@ -86,9 +125,14 @@ export function useIsOverdue(awaited: unknown): boolean {
   return overdue !== undefined && overdue.awaited === awaited;
 }
 
-/** Returns a function that reads these operations again, for use after a change. */
+/** Returns a function that reads these operations again, for use after a change. Without names it reads all. */
 export function useRefresh(): (...names: readonly (keyof ApiOperations)[]) => Promise<void> {
   const queries = useQueryClient();
-  return (...names) =>
-    queries.invalidateQueries({ predicate: ({ queryKey }) => names.some((name) => name === queryKey[0]) });
+  return useCallback(
+    (...names) =>
+      queries.invalidateQueries({
+        predicate: ({ queryKey }) => names.length === 0 || names.some((name) => name === queryKey[0]),
+      }),
+    [queries],
+  );
 }

@@ -2,7 +2,7 @@
  * `<samsa-own-cluster>`: the end of the last chapter. The user writes a record into the cluster of the console that
  * serves the page, and finds it there. Without a server, the text in the page's HTML stays.
  */
-import { callApi, RefusedError } from "../console/api.ts";
+import { callApi, RefusedError, readApi } from "../console/api.ts";
 import { basePath } from "../console/root.ts";
 import { createElement } from "./element.ts";
 import { isPageOpenedAsFile } from "./engine-client.ts";
@@ -21,9 +21,9 @@ export class OwnClusterDemoElement extends HTMLElement {
 
   async #open(): Promise<void> {
     try {
-      const { bootstrapServers, isReadOnly } = await callApi("describeConsole", {});
+      const { bootstrapServers, isReadOnly } = await readApi("describeConsole", {});
       // The page's own text stays until the cluster responds.
-      await callApi("describeCluster", {});
+      await readApi("describeCluster", {});
       this.replaceChildren(...(isReadOnly ? readOnly(bootstrapServers) : this.#form(bootstrapServers)));
     } catch (error) {
       // The page's own text shows how to start a cluster.

@@ -2,7 +2,7 @@
  * `<samsa-own-disk>`: the experiment of chapter 2 on the machine of the Samsa node that serves the page. Hidden if
  * there is no such node.
  */
-import { type ApiResult, callApi } from "../console/api.ts";
+import { type ApiResult, callApi, readApi } from "../console/api.ts";
 import { createButton, createElement } from "./element.ts";
 import { isPageOpenedAsFile } from "./engine-client.ts";
 
@@ -10,7 +10,7 @@ export class DiskBenchmarkElement extends HTMLElement {
   readonly #result = createElement("div", { role: "status" });
 
   async connectedCallback(): Promise<void> {
-    if (isPageOpenedAsFile || !(await callApi("canMeasureDisk", {}).catch(() => false))) return;
+    if (isPageOpenedAsFile || !(await readApi("canMeasureDisk", {}).catch(() => false))) return;
     const measure = createButton("Measure this machine’s disk", () => void this.#measure(measure));
     this.replaceChildren(
       createElement("h2", {}, "And on your own machine?"),

@@ -1,7 +1,8 @@
 /** A command for the cluster that the page shows, and the description of the console. */
 import { isLocalCommand } from "@samsa/health/finding-command";
-import { type UseQueryResult, useQuery } from "@tanstack/react-query";
-import { type ApiResult, callApi } from "../api.ts";
+import { createContext, type ReactNode, use, useMemo } from "react";
+import type { ApiResult } from "../api.ts";
+import { type Reading, useApi } from "../reading.ts";
 import { connectionOptions } from "./connection-options.ts";
 import { CopyButton } from "./copy-button.tsx";
 import { formatShellCommand, type ShellWord } from "./shell-quote.ts";
@@ -9,8 +10,21 @@ import { formatShellCommand, type ShellWord } from "./shell-quote.ts";
 /** A longer command scrolls, so the keyboard has to reach it. */
 const unscrolledMax = { characters: 400, lines: 6 };
 
-export function useConsoleInfo(): UseQueryResult<ApiResult<"describeConsole">> {
-  return useQuery({ queryKey: ["console"], queryFn: () => callApi("describeConsole", {}) });
+type ConsoleInfo = Pick<Reading<ApiResult<"describeConsole">>, "data" | "error">;
+
+const ConsoleInfo = createContext<ConsoleInfo>({ data: undefined, error: null });
+
+/** Its requests also let a page without others notice that the sign-in has ended. */
+export function ConsoleInfoProvider({ children }: { readonly children: ReactNode }) {
+  const reading = useApi("describeConsole", {});
+  const { data } = reading;
+  const error = reading.state === "unknown" ? reading.error : null;
+  return <ConsoleInfo value={useMemo(() => ({ data, error }), [data, error])}>{children}</ConsoleInfo>;
+}
+
+/** There is only an error while there is no data, because each page marks its own data as outdated. */
+export function useConsoleInfo(): ConsoleInfo {
+  return use(ConsoleInfo);
 }
 
 interface ClusterCommandProps {

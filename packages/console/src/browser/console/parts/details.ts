@@ -1,8 +1,9 @@
 /** Loads details of the visible rows, and reloads them every few seconds, one request at a time. */
 import { useCallback, useEffect, useRef, useState } from "react";
-import { overdueError, overdueMs } from "../reading.ts";
+import { type ReadApi, readApi } from "../api.ts";
+import { defaultRefreshMs, overdueError, overdueMs } from "../reading.ts";
 
-const freshMs = 5000;
+const rowsPerRequestMax = 500;
 const pauseMs = 150;
 
 interface Named {
@@ -18,9 +19,10 @@ interface Details<Detail> {
   readonly onShown: (rows: readonly Named[]) => void;
 }
 
-/** `callApi` must be a stable function. Rows that are missing in its result are requested again later. */
+/** `load` must be a stable function. Rows that are missing in its result are requested again later. */
 export function useRowDetails<Detail extends Named>(
-  callApi: (names: string[], signal: AbortSignal) => Promise<readonly Detail[]>,
+  load: (names: string[], read: ReadApi) => Promise<readonly Detail[]>,
+  refreshMs = defaultRefreshMs,
 ): Details<Detail> {
   const [loaded, setLoaded] = useState<Omit<Details<Detail>, "onShown">>({ details: new Map(), error: null });
   // A ref, because scrolling changes it many times a second and should not render anything.
@@ -42,11 +44,15 @@ export function useRowDetails<Detail extends Named>(
     };
     const look = async (): Promise<void> => {
       const nowMs = performance.now();
-      const names = shown.current.map(({ name }) => name);
-      const old = names.filter((name) => nowMs - (requestedAtMs.get(name) ?? -freshMs) >= freshMs);
+      const ageMsOf = (name: string): number => nowMs - (requestedAtMs.get(name) ?? -refreshMs);
+      const old = shown.current
+        .map(({ name }) => name)
+        .filter((name) => ageMsOf(name) >= refreshMs)
+        .sort((one, other) => ageMsOf(other) - ageMsOf(one))
+        .slice(0, rowsPerRequestMax);
       if (old.length === 0 || document.hidden) return;
       const overdue = setTimeout(() => replace(old, [], overdueError), overdueMs);
-      await callApi(old, ending.signal).then(
+      await load(old, (name, input) => readApi(name, input, ending.signal)).then(
         (responses) => replace(old, responses, null),
         (error: Error) => replace(old, [], error),
       );
@@ -58,6 +64,6 @@ export function useRowDetails<Detail extends Named>(
     };
     again();
     return () => ending.abort();
-  }, [callApi]);
+  }, [load, refreshMs]);
   return { ...loaded, onShown };
 }

@@ -1,11 +1,12 @@
 /** Shows what a rebuild reads, deletes and writes again, and applies it when the application has stopped. */
-import { useQuery } from "@tanstack/react-query";
+
 import { useState } from "react";
 import { formatRecordCount } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
 import { ConfirmChangeDialog } from "../../parts/change-dialog.tsx";
 import { LabelledField } from "../../parts/labelled.tsx";
 import { ErrorNotice } from "../../parts/notices.tsx";
+import { useApi } from "../../reading.ts";
 
 interface RebuildDialogProps {
   readonly name: string;
@@ -22,13 +23,8 @@ export function RebuildDialog({ name, close, done }: RebuildDialogProps) {
   const from = new Date(time);
   const hasTime = !Number.isNaN(from.getTime());
   const input = { group: name, acceptLostRecords, ...(hasTime && { fromMs: from.getTime() }) };
-  const { data: plan, error } = useQuery({
-    queryKey: ["rebuild", input],
-    queryFn: () => callApi("planRebuild", input),
-    refetchInterval: refreshMs,
-    retry: false,
-    gcTime: 0,
-  });
+  const reading = useApi("planRebuild", input, { refreshMs, startsEmpty: true });
+  const plan = reading.state === "current" ? reading.data : undefined;
   return (
     <ConfirmChangeDialog
       title={`Rebuild ${name}`}
@@ -59,7 +55,7 @@ export function RebuildDialog({ name, close, done }: RebuildDialogProps) {
           Rebuild anyway, although the stores will lack what the deleted records have added
         </label>
       )}
-      {error !== null && <ErrorNotice error={error} />}
+      {reading.error !== null && <ErrorNotice error={reading.error} />}
     </ConfirmChangeDialog>
   );
 }

@@ -8,7 +8,7 @@ import { coreOfBroker, nodeOfBroker } from "@samsa/metadata/node-brokers";
 import { useMemo } from "react";
 import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
-import { type ApiResult, callApi } from "../../api.ts";
+import type { ApiResult, ReadApi } from "../../api.ts";
 import { useRowDetails } from "../../parts/details.ts";
 import { FilterInput } from "../../parts/find.tsx";
 import { createWordFilter, useListFilterAndSort } from "../../parts/list-view.ts";
@@ -30,7 +30,7 @@ const boxesMax = 100;
 const defaultSort = { by: "trouble", isDown: true };
 const noTopics: readonly Listed[] = [];
 const nameOf = ({ name }: Listed): string => name;
-const describe = (topics: string[], signal: AbortSignal) => callApi("describeReplicas", { topics }, signal);
+const describe = (topics: string[], read: ReadApi) => read("describeReplicas", { topics });
 
 export function ReplicasSection({ brokers }: { readonly brokers: readonly Broker[] }) {
   const reading = useApi("listTopics", {}, { refreshMs });

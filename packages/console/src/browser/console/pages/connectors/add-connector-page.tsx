@@ -1,12 +1,13 @@
 /** The page that creates a connector. */
-import { useQuery } from "@tanstack/react-query";
+
 import { Link } from "wouter";
-import { type ApiResult, callApi } from "../../api.ts";
+import type { ApiResult } from "../../api.ts";
 import { ClusterCommandSnippet } from "../../parts/cluster-command.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
 import { LabelledField } from "../../parts/labelled.tsx";
-import { ErrorNotice } from "../../parts/notices.tsx";
+import { ReadingNotice } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
+import { useApi } from "../../reading.ts";
 import { ConnectorForm } from "./connector-form.tsx";
 import "./connectors.css";
 
@@ -15,10 +16,8 @@ type Plugin = ApiResult<"listConnectorPlugins">[number];
 export function AddConnectorPage() {
   const [search, changeSearch] = useSearchParams();
   const plugin = search.get("connector") ?? "";
-  const { data: plugins, error } = useQuery({
-    queryKey: ["connector-plugins"],
-    queryFn: () => callApi("listConnectorPlugins", {}),
-  });
+  const reading = useApi("listConnectorPlugins", {});
+  const { data: plugins } = reading;
   return (
     <>
       <PageHeading title="Create a connector" about="Empty fields use the defaults.">
@@ -26,7 +25,7 @@ export function AddConnectorPage() {
           Back to the connectors
         </Link>
       </PageHeading>
-      {error !== null && <ErrorNotice error={error} />}
+      <ReadingNotice of={reading} what="the kinds of connectors" />
       {plugins !== undefined && (
         <LabelledField title="Connector">
           <select

@@ -55,9 +55,9 @@ export function ConnectorActionDialog(props: ChangeConnectorProps) {
 }
 
 function RemovalDialog({ connector, done, close }: ChangeConnectorProps) {
-  const { data: slot } = useApi("readConnectorSlot", { connector });
   const [keptSlot, setKeptSlot] = useState<string>();
   const [leftInDatabase, setLeftInDatabase] = useState<string>();
+  const { data: slot } = useApi("readConnectorSlot", leftInDatabase === undefined ? { connector } : undefined);
   if (leftInDatabase !== undefined)
     return (
       <Dialog title={`${connector} is deleted`} close={done}>

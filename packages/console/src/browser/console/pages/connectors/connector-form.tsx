@@ -1,13 +1,13 @@
 /** The form for a new connector, or for the settings of one. The worker lists the settings, and checks them. */
-import { useQuery } from "@tanstack/react-query";
 import { useEffect, useMemo, useRef, useState } from "react";
 import { useLocation } from "wouter";
-import { callApi } from "../../api.ts";
+// biome-ignore lint/style/noRestrictedImports: saving first checks that nobody else has changed the settings
+import { callApi, readApi } from "../../api.ts";
 import { ClusterCommandSnippet } from "../../parts/cluster-command.tsx";
 import { LabelledField } from "../../parts/labelled.tsx";
 import { nameToPathSegment } from "../../parts/name-path.ts";
-import { ErrorNotice, type ErrorWithHint, LoadingNotice } from "../../parts/notices.tsx";
-import { useRefresh } from "../../reading.ts";
+import { ErrorNotice, type ErrorWithHint, ReadingNotice } from "../../parts/notices.tsx";
+import { useApi, useRefresh } from "../../reading.ts";
 import "./connectors.css";
 import {
   buildConnectorRequest,
@@ -28,13 +28,13 @@ interface ConnectorFormProps {
 }
 
 export function ConnectorForm({ plugin, edited }: ConnectorFormProps) {
-  const { data, error } = useQuery({
-    queryKey: ["connector-settings", plugin],
-    queryFn: () => callApi("checkConnector", { connector: "", plugin, settings: {}, passwords: {} }),
-    staleTime: Number.POSITIVE_INFINITY,
-  });
-  if (error !== null) return <ErrorNotice error={error} />;
-  if (data === undefined) return <LoadingNotice what="its settings" />;
+  const reading = useApi(
+    "checkConnector",
+    { connector: "", plugin, settings: {}, passwords: {} },
+    { refreshMs: false },
+  );
+  const { data } = reading;
+  if (data === undefined) return <ReadingNotice of={reading} what="its settings" />;
   const settings = data.settings.filter(({ name }) => !ofForm.has(name));
   return <Fields plugin={plugin} settings={settings} edited={edited} />;
 }
@@ -58,7 +58,7 @@ function undescribedSetting(name: string): ConnectorSetting {
 
 /** The worker replaces all settings, so saving would undo what somebody else has changed. */
 async function requireUnchangedSettings(opened: ConnectorConfig): Promise<void> {
-  const changed = findChangedSettings(opened, await callApi("readConnector", { connector: opened.connector }));
+  const changed = findChangedSettings(opened, await readApi("readConnector", { connector: opened.connector }));
   if (changed.length > 0)
     throw new Error(
       `Nothing was saved, because settings have changed since this form was opened: ${changed.join(", ")}. Reload the page, and edit them again.`,

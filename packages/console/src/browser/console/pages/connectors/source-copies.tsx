@@ -1,10 +1,10 @@
 /** The tables of a database source, their copies, and the results of a verification. */
 
 import { type CopyResult, describeCopyResult, type TableCopies } from "@samsa/health/verification";
-import { skipToken, useMutation, useQuery } from "@tanstack/react-query";
+import { useState, useTransition } from "react";
 import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
-import { callApi } from "../../api.ts";
+import { type ApiResult, callApi } from "../../api.ts";
 import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import { ClusterCommandSnippet } from "../../parts/cluster-command.tsx";
 import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
@@ -89,23 +89,26 @@ const columns: readonly TableColumn<Row>[] = [
 ];
 
 function useVerification(connector: string) {
-  const start = useMutation({ mutationFn: () => callApi("verifyCopies", { connector }) });
-  const id = start.data?.id;
-  const { data: report = start.data, error: pollError } = useQuery({
-    queryKey: ["verification", id],
-    queryFn: id === undefined ? skipToken : () => callApi("verifyCopies", { connector, id }),
-    enabled: ({ state }) => id !== undefined && !state.data?.is_done && state.error === null,
-    refetchInterval: refreshMs.verification,
+  const [started, setStarted] = useState<{ readonly report?: ApiResult<"verifyCopies">; readonly error?: Error }>({});
+  const [isStarting, startTransition] = useTransition();
+  const id = started.report?.id;
+  const polled = useApi("verifyCopies", id === undefined ? undefined : { connector, id }, {
+    refreshMs: (last) => !last?.is_done && refreshMs.verification,
     // The worker ends a verification that nobody polls.
-    refetchIntervalInBackground: true,
+    refreshesWhenHidden: true,
   });
-  const error = start.error ?? pollError ?? (report?.error === undefined ? null : new Error(report.error));
-  return {
-    start: () => start.mutate(),
-    report,
-    error,
-    isRunning: start.isPending || (report?.is_done === false && !error),
+  const report = polled.data ?? started.report;
+  const error = started.error ?? polled.error ?? (report?.error === undefined ? null : new Error(report.error));
+  const start = (): void => {
+    setStarted({});
+    startTransition(() =>
+      callApi("verifyCopies", { connector }).then(
+        (first) => setStarted({ report: first }),
+        (failure: Error) => setStarted({ error: failure }),
+      ),
+    );
   };
+  return { start, report, error, isRunning: isStarting || (report?.is_done === false && !error) };
 }
 
 function summaryOf(results: readonly CopyResult[]): string {

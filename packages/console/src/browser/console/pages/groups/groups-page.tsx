@@ -1,9 +1,9 @@
 /** All groups of the cluster, with their members and their lag. */
 
-import { useMemo } from "react";
+import { useEffect, useMemo } from "react";
 import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
-import { type ApiResult, callApi } from "../../api.ts";
+import type { ApiResult, ReadApi } from "../../api.ts";
 import { CountText, countOfKnownParts, Unknown } from "../../parts/count.tsx";
 import { useRowDetails } from "../../parts/details.ts";
 import { FilterInput } from "../../parts/find.tsx";
@@ -14,14 +14,14 @@ import { EmptyState, ErrorNotice, MissingDetailsNotice, ReadingNotice } from "..
 import { useApi } from "../../reading.ts";
 import { GroupStateBadge, groupPagePath } from "./format-group.tsx";
 import "./groups.css";
-import { useAllGroupLags } from "./all-lags.ts";
 
 type Listed = ApiResult<"listGroups">["groups"][number];
 type Measured = ApiResult<"measureGroups">[number];
 
 const refreshMs = 15_000;
 const byName = { by: "name", isDown: false };
-const measure = (groups: string[], signal: AbortSignal) => callApi("measureGroups", { groups }, signal);
+const measure = (groups: string[], read: ReadApi) => read("measureGroups", { groups });
+const readLags = (groups: string[], read: ReadApi) => read("readGroupLags", { groups });
 
 export function GroupsPage() {
   const reading = useApi("listGroups", {}, { refreshMs });
@@ -29,7 +29,11 @@ export function GroupsPage() {
   const view = useListFilterAndSort(byName, ["lag"]);
   const { details: measured, error, onShown } = useRowDetails(measure);
   const groups = data?.groups ?? noGroups;
-  const { lags, isWhole } = useAllGroupLags(view.sort.by === "lag" ? groups : noGroups);
+  // Sorting by lag needs that of every group. Those whose lag is unknown stay at the end.
+  const { details: lags, error: lagsError, onShown: setSorted } = useRowDetails(readLags, refreshMs);
+  const sorted = view.sort.by === "lag" ? groups : noGroups;
+  useEffect(() => setSorted(sorted), [setSorted, sorted]);
+  const knownLags = sorted.filter(({ name }) => lags.has(name)).length;
   const found = useMemo(() => {
     const matches = createWordFilter(view.find);
     return groups.filter(({ name, state, type }) => matches(`${name} ${state} ${type}`));
@@ -54,9 +58,9 @@ export function GroupsPage() {
       {groups.length > 0 && (
         <>
           <FilterInput what="groups" view={view} found={found.length} all={groups.length} />
-          {view.sort.by === "lag" && !isWhole && (
+          {knownLags < sorted.length && (
             <p className="quiet" role="status">
-              Loading the lag of {formatCount(lags.size)} of {formatCount(groups.length)} groups …
+              Loading the lag of {formatCount(knownLags)} of {formatCount(groups.length)} groups … {lagsError?.message}
             </p>
           )}
           <VirtualizedTable

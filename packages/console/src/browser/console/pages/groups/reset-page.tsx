@@ -3,7 +3,6 @@
  * exactly these offsets.
  */
 
-import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { useMemo, useState, useTransition } from "react";
 import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
@@ -14,9 +13,10 @@ import { ClusterCommandSnippet } from "../../parts/cluster-command.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
 import { LabelledField } from "../../parts/labelled.tsx";
 import { resourceNameFromUrl } from "../../parts/name-path.ts";
-import { ErrorNotice, type ErrorWithHint, LoadingNotice } from "../../parts/notices.tsx";
+import { ErrorNotice, type ErrorWithHint, ReadingNotice } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
 import { singleClickButtonProps } from "../../parts/single-click-button.ts";
+import { useReading } from "../../reading.ts";
 import { applicationPagePath, type GroupProgress, groupCommandName, groupPagePath } from "./format-group.tsx";
 import { type DoubleCounting, useDoubleCounting } from "./use-double-counting.tsx";
 import "./groups.css";
@@ -31,6 +31,9 @@ import {
 import { saveOffsetResetForUndo } from "./undo.ts";
 import type { CompletedOffsetReset } from "./undo-point.ts";
 import { UndoOffsetReset } from "./undo-reset.tsx";
+
+/** The reset sets the offsets that are shown, so they follow the end of the log closely. */
+const previewRefreshMs = 1000;
 
 export function ResetOffsetsPage() {
   const name = resourceNameFromUrl();
@@ -177,14 +180,14 @@ async function applyReset(
 function Preview({ name, resetRequest, group }: PreviewProps) {
   const { goal, topics } = resetRequest;
   const members = group?.members.length ?? 0;
-  const { data, error, isFetching, refetch } = useQuery({
-    // Members commit until they leave.
-    queryKey: ["plan", name, goal, topics, members > 0],
-    queryFn: ({ signal }) => callApi("planReset", { group: name, goal, ...(topics && { topics }) }, signal),
-    placeholderData: keepPreviousData,
-    staleTime: Number.POSITIVE_INFINITY,
-    gcTime: 0,
+  const input = { group: name, goal, ...(topics && { topics }) };
+  // Members commit until they leave.
+  const reading = useReading(["planReset", input, members > 0], (read) => read("planReset", input), {
+    refreshMs: previewRefreshMs,
+    keepsPrevious: true,
+    startsEmpty: true,
   });
+  const { data, refetch } = reading;
   const doubleCounting = useDoubleCounting();
   const [lastAttempt, setAttempt] = useState<Attempt>();
   const attempt = lastAttempt?.resetRequest === resetRequest ? lastAttempt : undefined;
@@ -210,8 +213,8 @@ function Preview({ name, resetRequest, group }: PreviewProps) {
         <ResetTable label="What has changed" planned={attempt.planned} />
       </>
     );
-  if (error !== null) return <ErrorNotice error={error} />;
-  if (data === undefined) return <LoadingNotice what="the offsets" />;
+  const notice = <ReadingNotice of={reading} what="the offsets" />;
+  if (data === undefined) return notice;
   const { planned, refused } = data;
   const execute = async (): Promise<void> => {
     setAttempt({ resetRequest, planned, ...(await applyReset(name, planned, doubleCounting)) });
@@ -219,6 +222,7 @@ function Preview({ name, resetRequest, group }: PreviewProps) {
   };
   return (
     <>
+      {notice}
       {[...refused, ...(attempt?.refusals ?? [])].map((refusal) => (
         <ErrorNotice key={refusal.message} error={refusal} />
       ))}
@@ -235,7 +239,7 @@ function Preview({ name, resetRequest, group }: PreviewProps) {
             resetRequest={{ ...resetRequest, command: [...resetRequest.command, ...doubleCounting.flags] }}
             partitions={planned.length}
             members={members}
-            isReady={!isFetching}
+            isReady={reading.state === "current" && !reading.isPrevious}
             execute={execute}
           />
           <ResetTable label="What changes" planned={planned} />

@@ -1,7 +1,8 @@
 /** Sets the offsets of a group back to what they were before its last reset. */
 import { useState } from "react";
 import { formatCount } from "../../../look/format.ts";
-import { type ApiInput, callApi } from "../../api.ts";
+// biome-ignore lint/style/noRestrictedImports: the undo plans with the offsets of its own moment
+import { type ApiInput, callApi, readApi } from "../../api.ts";
 import { ConfirmChangeDialog, useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import type { ErrorWithHint } from "../../parts/notices.tsx";
 import { useApi } from "../../reading.ts";
@@ -34,7 +35,7 @@ export function UndoOffsetReset({ name, tool, reset, done }: UndoResetProps) {
     if (kept.some(({ code }) => code === "DOUBLE_COUNTING")) return kept;
     if (known.length === 0) return kept;
     // Records may have been deleted since, and the plan stays within what is there.
-    const { planned, refused } = await callApi("planReset", { group: name, goal: { offsets: known } });
+    const { planned, refused } = await readApi("planReset", { group: name, goal: { offsets: known } });
     const requested = planned.map(({ topic, partition, offset, current }) => ({ topic, partition, offset, current }));
     return [...kept, ...refused, ...(await callApi("resetGroup", { group: name, offsets: requested }))];
   };

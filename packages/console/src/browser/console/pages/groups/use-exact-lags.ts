@@ -1,6 +1,6 @@
 /** Periodically loads how many offsets without a record are in the lag of the visible partitions. */
 import { useCallback, useRef } from "react";
-import { type ApiResult, callApi } from "../../api.ts";
+import type { ApiResult, ReadApi } from "../../api.ts";
 import { useRowDetails } from "../../parts/details.ts";
 import type { GroupProgress } from "./format-group.tsx";
 
@@ -18,14 +18,14 @@ interface TrueLags {
 export function useExactLags(partitions: readonly Partition[]): TrueLags {
   const newest = useRef(partitions);
   newest.current = partitions;
-  const count = useCallback((names: string[], signal: AbortSignal) => {
+  const count = useCallback((names: string[], read: ReadApi) => {
     const requested = new Set(names);
     const behind = newest.current.flatMap(({ topic, partition, offset, endOffset, lag }) =>
       requested.has(formatTopicPartition({ topic, partition })) && lag !== null && lag > 0
         ? [{ topic, partition, from: offset ?? 0, to: endOffset ?? 0 }]
         : [],
     );
-    return behind.length === 0 ? Promise.resolve([]) : callApi("countLag", { partitions: behind }, signal);
+    return behind.length === 0 ? Promise.resolve([]) : read("countLag", { partitions: behind });
   }, []);
   const { details, onShown: onNamesShown } = useRowDetails(count);
   const onShown = useCallback(

@@ -1,12 +1,12 @@
 /** The start page: the health of the cluster, its throughput, its brokers, and recent changes. */
 
 import { countNodes } from "@samsa/metadata/node-brokers";
-import { lazy, Suspense } from "react";
 import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
 import type { ApiResult } from "../../api.ts";
 import { CountText, countOfKnownParts } from "../../parts/count.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
+import { lazyPage } from "../../parts/lazy-page.tsx";
 import { ReadingNotice } from "../../parts/notices.tsx";
 import { useCluster } from "../../parts/use-cluster.ts";
 import { isPermissionError, useApi } from "../../reading.ts";
@@ -24,7 +24,7 @@ const groupsRefreshMs = 5000;
 const healthRefreshMs = 10_000;
 const throughputRefreshMs = 30_000;
 /** The chart library is only loaded if there is data to draw. */
-const Throughput = lazy(() => import("./throughput.tsx"));
+const Throughput = lazyPage(async () => (await import("./throughput.tsx")).ThroughputChart);
 
 export function OverviewPage() {
   const reading = useCluster();
@@ -154,9 +154,9 @@ function Written() {
           ? "Transaction markers may be included."
           : "Transaction markers are left out, estimated from a sample."}
       </p>
-      <Suspense fallback={<div className="chart" />}>
+      <div className="chart-place">
         <Throughput written={data.written} stepMs={data.stepMs} />
-      </Suspense>
+      </div>
     </section>
   );
 }

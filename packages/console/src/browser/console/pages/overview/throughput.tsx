@@ -12,7 +12,7 @@ const heightPixels = 140;
 const minuteOf = (seconds: number): string =>
   new Date(seconds * 1000).toLocaleTimeString("en-GB", { hour: "2-digit", minute: "2-digit" });
 
-export default function ThroughputChart({ written, stepMs }: ThroughputProps) {
+export function ThroughputChart({ written, stepMs }: ThroughputProps) {
   const container = useRef<HTMLDivElement>(null);
   const rates = useMemo(() => written.map(({ records }) => records / (stepMs / 1000)), [written, stepMs]);
   useEffect(() => {

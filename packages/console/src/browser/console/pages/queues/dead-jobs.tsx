@@ -1,14 +1,14 @@
 /** The dead jobs of a queue, in pages and with a search. */
-import { useState } from "react";
+
 import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
 import type { ApiResult } from "../../api.ts";
 import { ReadingNotice } from "../../parts/notices.tsx";
-import { useAfterPause } from "../../parts/use-after-pause.ts";
 import { useApi } from "../../reading.ts";
 import { ScrollableTable } from "../cluster/section.tsx";
-import { JobPages } from "./job-pages.tsx";
+import { JobPages, refreshMsAfterReading, SlowRefreshNote } from "./job-pages.tsx";
 import type { QueueChange } from "./queue-dialog.tsx";
+import { useJobSearch } from "./use-job-search.ts";
 
 interface DeadJobsProps {
   readonly name: string;
@@ -17,15 +17,11 @@ interface DeadJobsProps {
   readonly choose: ((change: QueueChange) => void) | undefined;
 }
 
-const refreshMs = 3000;
-
 export function DeadJobs({ name, count, choose }: DeadJobsProps) {
-  const [typed, setTyped] = useState("");
-  const [page, setPage] = useState(0);
-  const find = useAfterPause(typed.trim());
-  // A search can read all dead jobs, so it is only repeated after a change.
-  const options = { refreshMs: find === "" && refreshMs, keepsPrevious: true };
-  const reading = useApi("listDeadJobs", { name, find, page }, options);
+  const { typed, find, page, search, turnTo } = useJobSearch("dead");
+  // A search can read all dead jobs.
+  const refreshMs = refreshMsAfterReading(find === "" ? 0 : count);
+  const reading = useApi("listDeadJobs", { name, find, page }, { refreshMs, keepsPrevious: true });
   const { jobs = [], hasMore = false } = reading.data ?? {};
   return (
     <section aria-label="Dead jobs">
@@ -35,23 +31,23 @@ export function DeadJobs({ name, count, choose }: DeadJobsProps) {
           className="field"
           type="search"
           aria-label="Find dead jobs"
-          placeholder="Find by id, error or value"
+          placeholder="Find by id, group, error, stack or value"
           value={typed}
-          onChange={({ target }) => {
-            setTyped(target.value);
-            setPage(0);
-          }}
+          onChange={({ target }) => search(target.value)}
         />
       </div>
       <ReadingNotice of={reading} what="the dead jobs" />
       {jobs.length > 0 && <JobTable jobs={jobs} choose={choose} />}
       {reading.data !== undefined && (
         <JobPages
-          previous={page === 0 ? undefined : () => setPage(page - 1)}
-          next={hasMore ? () => setPage(page + 1) : undefined}
+          previous={page === 0 ? undefined : () => turnTo(page - 1)}
+          next={hasMore ? () => turnTo(page + 1) : undefined}
         >
-          Page {page + 1}: {jobs.length} of {formatCount(count)}, the oldest first. The topic{" "}
-          <Link href={`/topics/${name}.dead`}>{name}.dead</Link> has their headers and whole values.
+          {reading.isPrevious
+            ? "Reading the dead jobs …"
+            : `Page ${page + 1}: ${jobs.length} of ${formatCount(count)}, the oldest first.`}{" "}
+          The topic <Link href={`/topics/${name}.dead`}>{name}.dead</Link> has their headers and whole values.{" "}
+          <SlowRefreshNote refreshMs={refreshMs} />
         </JobPages>
       )}
     </section>

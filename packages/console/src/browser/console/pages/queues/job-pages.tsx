@@ -1,5 +1,17 @@
-/** The buttons that turn the pages of a list of jobs. */
+/** The buttons that turn the pages of a list of jobs, and how often such a list is read. */
+
 import type { ReactNode } from "react";
+import { formatDuration } from "../../../look/format.ts";
+
+const refreshMsMin = 3000;
+const notedRefreshMsMin = 10_000;
+
+/** The pause after a request that reads so many jobs: a millisecond for each, which keeps the brokers' load even. */
+export const refreshMsAfterReading = (jobs: number): number => Math.max(refreshMsMin, jobs);
+
+export function SlowRefreshNote({ refreshMs }: { readonly refreshMs: number }) {
+  return refreshMs >= notedRefreshMsMin && `So long a list is only read again after ${formatDuration(refreshMs)}.`;
+}
 
 interface JobPagesProps {
   /** Undefined on the first page. */

@@ -83,6 +83,7 @@ export function QueueDialog({ name, counts, change, close }: QueueDialogProps) {
       close={close}
     >
       <p>{about}</p>
+      {action === "redrive" && <RedrivenJobs counts={counts} />}
       {action === "retry" && job}
     </ConfirmChangeDialog>
   );
@@ -92,6 +93,11 @@ function applyChange(name: string, change: QueueChange): Promise<readonly never[
   if (!("id" in change)) return callApi(`${change.action}Queue`, { name });
   if (change.action === "cancel") return callApi("cancelJob", { name, id: change.id });
   return callApi("removeDeadJob", { name, id: change.id, action: change.action });
+}
+
+function RedrivenJobs({ counts }: Pick<QueueDialogProps, "counts">) {
+  if (counts === null) return <p>The number of dead jobs is unknown.</p>;
+  return <p>The queue has {counts.dead === 1 ? "1 dead job" : `${formatCount(counts.dead)} dead jobs`} now.</p>;
 }
 
 function DeletedJobs({ counts }: Pick<QueueDialogProps, "counts">) {

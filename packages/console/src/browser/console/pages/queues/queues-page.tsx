@@ -138,7 +138,12 @@ export function QueuePage() {
       )}
       {isAdding && <AddJobDialog name={name} close={() => setAdding(false)} />}
       {change !== undefined && (
-        <QueueDialog name={name} counts={queue?.state ?? null} change={change} close={() => setChange(undefined)} />
+        <QueueDialog
+          name={name}
+          counts={reading.state === "current" ? (state ?? null) : null}
+          change={change}
+          close={() => setChange(undefined)}
+        />
       )}
     </>
   );

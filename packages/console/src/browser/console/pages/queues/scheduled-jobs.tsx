@@ -1,13 +1,13 @@
 /** The jobs of a queue that have an id, a group or a priority: their groups, their pages, and the state of one. */
-import { useState } from "react";
+
 import { formatCount } from "../../../look/format.ts";
 import type { ApiResult } from "../../api.ts";
 import { ReadingNotice } from "../../parts/notices.tsx";
-import { useAfterPause } from "../../parts/use-after-pause.ts";
 import { useApi } from "../../reading.ts";
 import { ScrollableTable } from "../cluster/section.tsx";
-import { JobPages } from "./job-pages.tsx";
+import { JobPages, refreshMsAfterReading, SlowRefreshNote } from "./job-pages.tsx";
 import type { QueueChange } from "./queue-dialog.tsx";
+import { useJobSearch } from "./use-job-search.ts";
 
 type Page = ApiResult<"listScheduledJobs">;
 
@@ -18,25 +18,17 @@ interface ScheduledJobsProps {
 }
 
 const refreshMs = 3000;
-/** Each request reads all unfinished jobs, so a longer list is only read again after a change. */
-const refreshedJobsMax = 10_000;
 
 const formatTime = (ms: number): string => new Date(ms).toLocaleString("en-GB");
 
 export function ScheduledJobs({ name, choose }: ScheduledJobsProps) {
-  const [typed, setTyped] = useState("");
-  const [page, setPage] = useState(0);
-  const find = useAfterPause(typed.trim());
+  const { typed, find, page, search, turnTo } = useJobSearch("scheduled");
   const reading = useApi(
     "listScheduledJobs",
     { name, find, page },
-    { refreshMs: (data) => (data?.total ?? 0) <= refreshedJobsMax && refreshMs, keepsPrevious: true },
+    { refreshMs: (data) => refreshMsAfterReading(data?.total ?? 0), keepsPrevious: true },
   );
   const { data } = reading;
-  const search = (text: string): void => {
-    setTyped(text);
-    setPage(0);
-  };
   return (
     <section aria-label="Scheduled jobs">
       <h2 className="section">Jobs with an id, a group or a priority</h2>
@@ -57,12 +49,14 @@ export function ScheduledJobs({ name, choose }: ScheduledJobsProps) {
           {data.groups.length > 0 && <GroupTable {...data} />}
           {data.jobs.length > 0 && <JobTable jobs={data.jobs} choose={choose} search={search} />}
           <JobPages
-            previous={page === 0 ? undefined : () => setPage(page - 1)}
-            next={data.hasMore ? () => setPage(page + 1) : undefined}
+            previous={page === 0 ? undefined : () => turnTo(page - 1)}
+            next={data.hasMore ? () => turnTo(page + 1) : undefined}
           >
-            Page {page + 1}: {data.jobs.length} of {formatCount(data.found)} unfinished jobs, the running ones first. A
-            whole id also finds a job that has ended within a day.{" "}
-            {data.total > refreshedJobsMax && "So long a list does not refresh by itself."}
+            {reading.isPrevious
+              ? "Reading the jobs …"
+              : `Page ${page + 1}: ${data.jobs.length} of ${formatCount(data.found)} unfinished jobs, the running ones first.`}{" "}
+            A whole id also finds a job that has ended within a day.{" "}
+            <SlowRefreshNote refreshMs={refreshMsAfterReading(data.total)} />
           </JobPages>
         </>
       )}

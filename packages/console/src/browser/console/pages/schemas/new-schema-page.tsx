@@ -1,16 +1,18 @@
 /** The editor for a new version of a subject, or for a new subject. The registry checks the schema while it is typed. */
-import { useQuery, useQueryClient } from "@tanstack/react-query";
+
 import { useState } from "react";
 import { useLocation } from "wouter";
 import type { NewSchema } from "../../../../server/schema-registry.ts";
-import { type ApiResult, callApi } from "../../api.ts";
+// biome-ignore lint/style/noRestrictedImports: a registration first checks that its base is still the latest version
+import { type ApiResult, callApi, readApi } from "../../api.ts";
 import { CodeEditor } from "../../editor/editor.tsx";
 import { ConfirmChangeDialog, useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
 import { LabelledField } from "../../parts/labelled.tsx";
 import { resourceNameFromUrl } from "../../parts/name-path.ts";
-import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { ErrorNotice, ReadingNotice } from "../../parts/notices.tsx";
 import { useAfterPause } from "../../parts/use-after-pause.ts";
+import { useApi, useRefresh } from "../../reading.ts";
 import { RequireRegistry, SchemaDiff, schemaTypeLabels, subjectPagePath, useSchema } from "./registry-parts.tsx";
 import { formatSchema, locateJsonPointer, locateSchemaError, type SchemaError } from "./schema-text.ts";
 
@@ -41,9 +43,9 @@ export function NewVersionPage() {
 }
 
 function NewVersion({ subject }: { readonly subject: string }) {
-  const { data, error } = useSchema(subject, "latest");
-  if (data === undefined)
-    return error === null ? <LoadingNotice what="the latest version" /> : <ErrorNotice error={error} />;
+  const reading = useSchema(subject, "latest");
+  const { data } = reading;
+  if (data === undefined) return <ReadingNotice of={reading} what="the latest version" />;
   const { schemaType, references, version } = data;
   return (
     <SchemaForm first={{ subject, schemaType, references, schema: formatSchema(data.schema) }} baseVersion={version} />
@@ -57,20 +59,17 @@ function SchemaForm({ first, baseVersion }: { readonly first: NewSchema; readonl
   const isNewSubject = first.subject === "";
   const isChanged = isNewSubject ? subject !== "" : schema !== first.schema;
   const checked = useAfterPause(draft);
-  const { data, error } = useQuery({
-    queryKey: ["schema-check", checked],
-    queryFn: ({ signal }) => callApi("checkSchema", checked, signal),
-    enabled: isChanged && checked === draft,
-    gcTime: 0,
-  });
-  const check = isChanged && checked === draft ? data : undefined;
+  const [isConfirming, setConfirming] = useState(false);
+  // While the dialog is open, the version that it has compared with must stay its base.
+  const options = { startsEmpty: true, ...(isConfirming && { refreshMs: false as const }) };
+  const { data: check, error } = useApi("checkSchema", isChanged && checked === draft ? checked : undefined, options);
   const invalid =
     check?.outcome === "invalid" ? locateSchemaError(check.messages.join(" "), schema, schemaType) : undefined;
   // Other pointers lead into the earlier version.
   const ofNewSchema = check?.messages.find((message) => message.includes("reader: new schema"));
   const position = invalid?.position ?? locateJsonPointer(ofNewSchema ?? "", schema);
-  const [isConfirming, setConfirming] = useState(false);
-  const isReady = useCanModifyCluster() && check?.outcome === "compatible" && check.sameVersion === null;
+  const isReady =
+    useCanModifyCluster() && error === null && check?.outcome === "compatible" && check.sameVersion === null;
   const base = baseVersion === undefined ? check?.latest : { version: baseVersion, schema: first.schema };
   return (
     <div className="stack">
@@ -173,7 +172,7 @@ interface RegisterProps {
 
 /** Otherwise the new version would undo changes that its difference does not show. */
 async function requireLatestVersion(draft: NewSchema, expected: number | undefined): Promise<void> {
-  const version = (await callApi("checkSchema", draft)).latest?.version;
+  const version = (await readApi("checkSchema", draft)).latest?.version;
   if (version === expected) return;
   const change =
     expected === undefined
@@ -185,7 +184,7 @@ async function requireLatestVersion(draft: NewSchema, expected: number | undefin
 function Register({ draft, base, close }: RegisterProps) {
   const { subject, schemaType, schema, references } = draft;
   const [, go] = useLocation();
-  const queries = useQueryClient();
+  const refresh = useRefresh();
   const referenceOptions = references.flatMap((each) => [
     "--reference",
     `${each.name}=${each.subject}:${each.version}`,
@@ -210,7 +209,7 @@ function Register({ draft, base, close }: RegisterProps) {
       change={async () => {
         await requireLatestVersion(draft, base?.version);
         const { version } = await callApi("registerSchema", draft);
-        for (const key of ["schemas", "listSubjects", "describeSubject"]) queries.removeQueries({ queryKey: [key] });
+        await refresh("listSubjects", "describeSubject");
         go(`${subjectPagePath(subject)}?version=${version}`, { replace: true });
         return [];
       }}

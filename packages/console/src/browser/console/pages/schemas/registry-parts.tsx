@@ -1,10 +1,11 @@
 /** What the pages of schemas share: links, names, the request for a version, and how to start a registry. */
-import { type UseQueryResult, useQuery } from "@tanstack/react-query";
+
 import type { ReactNode } from "react";
-import { type ApiInput, type ApiResult, callApi } from "../../api.ts";
+import type { ApiInput } from "../../api.ts";
 import { useConsoleInfo } from "../../parts/cluster-command.tsx";
 import { nameToPathSegment } from "../../parts/name-path.ts";
 import { EmptyState } from "../../parts/notices.tsx";
+import { type ApiReading, useApi } from "../../reading.ts";
 import { diffSchemas } from "./schema-text.ts";
 import "./schemas.css";
 
@@ -15,14 +16,10 @@ export const subjectPagePath = (subject: string): string => `/schemas/${nameToPa
 export function useSchema(
   subject: string,
   version: ApiInput<"readSchema">["version"] | undefined,
-): UseQueryResult<ApiResult<"readSchema">> {
-  return useQuery({
-    queryKey: ["schemas", "version", subject, version],
-    queryFn: () => callApi("readSchema", { subject, version: version ?? "latest" }),
-    enabled: version !== undefined,
-    // The editor starts with the latest version of this moment, and keeps it as its base.
-    ...(version === "latest" && { gcTime: 0, staleTime: Number.POSITIVE_INFINITY }),
-  });
+): ApiReading<"readSchema"> {
+  // A version never changes. The editor starts with the latest version of this moment, and keeps it as its base.
+  const options = { refreshMs: false, startsEmpty: version === "latest" } as const;
+  return useApi("readSchema", version === undefined ? undefined : { subject, version }, options);
 }
 
 export function RequireRegistry({ children }: { readonly children: ReactNode }) {

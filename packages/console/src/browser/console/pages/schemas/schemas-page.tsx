@@ -2,7 +2,7 @@
 
 import { useMemo } from "react";
 import { Link } from "wouter";
-import { type ApiResult, callApi } from "../../api.ts";
+import type { ApiResult, ReadApi } from "../../api.ts";
 import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import { useConsoleInfo } from "../../parts/cluster-command.tsx";
 import { useRowDetails } from "../../parts/details.ts";
@@ -19,7 +19,7 @@ type Row = Pick<Summary, "name">;
 
 const refreshMs = 10_000;
 const byName = { by: "name", isDown: false };
-const summarize = (subjects: string[], signal: AbortSignal) => callApi("summarizeSubjects", { subjects }, signal);
+const summarize = (subjects: string[], read: ReadApi) => read("summarizeSubjects", { subjects });
 
 export function SchemasPage() {
   const hasRegistry = useConsoleInfo().data?.registryAddress != null;

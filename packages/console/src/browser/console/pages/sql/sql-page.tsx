@@ -1,16 +1,16 @@
 /** The SQL editor with its results, and the persistent queries. A link can fill the editor, but never runs it. */
+
 import type { EditorView } from "@codemirror/view";
-import { useQuery, useQueryClient } from "@tanstack/react-query";
 import { useEffect, useMemo, useRef, useState } from "react";
 import type { SqlCompletionNames } from "../../../../server/sql-server.ts";
-import { callApi } from "../../api.ts";
 import { CodeEditor } from "../../editor/editor.tsx";
 import { findPositionInErrorMessage } from "../../editor/text-position.ts";
 import { useConsoleInfo } from "../../parts/cluster-command.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
-import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { ReadingNotice } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
 import { singleClickButtonProps } from "../../parts/single-click-button.ts";
+import { useApi, useRefresh } from "../../reading.ts";
 import { PersistentQueries } from "./queries.tsx";
 import { buildImportStatement, buildTopicQuery, quoteSqlIdentifier } from "./sql-completions.ts";
 import { sqlLanguage } from "./sql-language.ts";
@@ -22,6 +22,7 @@ import "./sql.css";
 /** By user name. Statements may contain passwords, so they are neither in the URL nor in the browser's storage. */
 const drafts = new Map<string | null, string>();
 const dialects = new Map<string | null, string>();
+const namesRefreshMs = 30_000;
 
 export function SqlPage() {
   return (
@@ -35,15 +36,10 @@ export function SqlPage() {
 }
 
 function Workspace() {
-  const { data: names, error } = useQuery({
-    queryKey: ["sql", "names"],
-    queryFn: () => callApi("listSqlNames", {}),
-    refetchInterval: ({ state }) => (state.error === null ? 30_000 : 3000),
-    // "Query this topic" needs the streams of this moment.
-    gcTime: 0,
-  });
-  if (names === undefined)
-    return error === null ? <LoadingNotice what="the streams and tables" /> : <ErrorNotice error={error} />;
+  // "Query this topic" needs the streams of this moment.
+  const reading = useApi("listSqlNames", {}, { refreshMs: namesRefreshMs, startsEmpty: true });
+  const { data: names } = reading;
+  if (names === undefined) return <ReadingNotice of={reading} what="the streams and tables" />;
   return (
     <>
       <Statements names={names} />
@@ -69,11 +65,11 @@ function Statements({ names }: { readonly names: SqlCompletionNames }) {
   const editor = useRef<EditorView>(null);
   const language = useMemo(() => sqlLanguage(names), [names]);
   const { result, start, stop } = useSqlExecution();
-  const queries = useQueryClient();
+  const refresh = useRefresh();
   const textCount = result?.texts.length ?? 0;
   useEffect(() => {
-    if (textCount > 0) void queries.invalidateQueries();
-  }, [textCount, queries]);
+    if (textCount > 0) void refresh();
+  }, [textCount, refresh]);
   const isRunning = result?.status === "running";
   const isWaiting = isRunning && result.columns === null;
   /** Whether the user has tried another text while the last one was waiting. */

@@ -1,14 +1,13 @@
 /** The records of a topic as one list, from the first to those that are arriving, and the one that is read. */
 
-import { useQuery } from "@tanstack/react-query";
-import { use, useCallback, useEffect, useMemo, useRef, useState } from "react";
+import { useCallback, useEffect, useMemo, useRef, useState } from "react";
 import type { PartitionLog } from "../../../../server/live/topic-log.ts";
 import type { RecordDto } from "../../../../server/records/to-record-dto.ts";
 import { formatCount } from "../../../look/format.ts";
-import { callApi } from "../../api.ts";
+import type { ReadApi } from "../../api.ts";
 import { ErrorNotice } from "../../parts/notices.tsx";
 import { useSlashShortcut } from "../../parts/use-slash.ts";
-import { TopicId } from "../../reading.ts";
+import { defaultRefreshMs, useReading } from "../../reading.ts";
 import { formatLogPosition, formatRecordLocation, type RecordLocation } from "./address.ts";
 import { useOffsetHistory } from "./log/use-history.ts";
 import { RecordDetails } from "./records/record-details.tsx";
@@ -36,6 +35,8 @@ export function TopicRecordsView({ topic, partitions, address, writeAgain }: Top
   const [isLive, setLive] = useState(true);
   const [isPointedAt, setPointedAt] = useState(false);
   const [selected, setSelected] = useState<RecordLocation>();
+  /** Counts the searches, so that the same one starts again. */
+  const [searches, setSearches] = useState(0);
   // biome-ignore lint/correctness/useExhaustiveDependencies: the text shows when the set of partitions changes
   const bounds = useMemo(() => boundsOf(partitions, address.partitions), [partitions, filter]);
   const isPartial =
@@ -45,7 +46,8 @@ export function TopicRecordsView({ topic, partitions, address, writeAgain }: Top
   const isHeld = isPointedAt || opened !== undefined;
   const records = useRecords({ topic, bounds, history, address, isLive: isLive && !isHeld });
   const { rows } = records;
-  const record = useRecord(topic, opened, rows.records, partitions);
+  const { record, error: recordError } = useRecord(topic, opened, rows.records, partitions);
+  const error = (search === undefined ? rows.error : undefined) ?? recordError;
   const isGone = opened !== undefined && record === null;
   const open = useCallback(
     (position: RecordDto): void => {
@@ -56,6 +58,7 @@ export function TopicRecordsView({ topic, partitions, address, writeAgain }: Top
   );
   const find = (next: RecordSearch | undefined): void => {
     setSelected(undefined);
+    setSearches(searches + 1);
     change(toSearchUrlParams(next));
   };
   const close = (): void => change({ record: undefined });
@@ -102,7 +105,7 @@ export function TopicRecordsView({ topic, partitions, address, writeAgain }: Top
           </button>
         )}
       </div>
-      {rows.error !== undefined && <ErrorNotice error={rows.error} />}
+      {error !== null && <ErrorNotice error={error} />}
       {isGone && (
         <p className="topic-records-status" role="status">
           There is no record with offset {formatCount(opened.offset)} in partition {opened.partition}, or no longer.
@@ -133,7 +136,7 @@ export function TopicRecordsView({ topic, partitions, address, writeAgain }: Top
           </div>
         ) : (
           <SearchResults
-            key={[search.kind, search.text, formatLogPosition(at), ...bounds.keys()].join("\n")}
+            key={[searches, search.kind, search.text, formatLogPosition(at), ...bounds.keys()].join("\n")}
             topic={topic}
             search={search}
             at={at}
@@ -176,26 +179,23 @@ function useRecord(
   position: RecordLocation | undefined,
   loaded: readonly RecordDto[],
   partitions: readonly PartitionLog[],
-): RecordDto | null | undefined {
+): { readonly record: RecordDto | null | undefined; readonly error: Error | null } {
   const name = position && formatRecordLocation(position);
-  const { data } = useQuery({
-    queryKey: ["record", topic, use(TopicId), name],
-    enabled: position !== undefined,
-    staleTime: Number.POSITIVE_INFINITY,
-    // Compaction can remove the record, and a missing one can still be written.
-    gcTime: 0,
-    queryFn: async () => {
-      const known = loaded.find((record) => formatRecordLocation(record) === name);
-      if (known !== undefined || position === undefined) return known ?? null;
-      const { records } = await callApi("readRecords", { topic, from: [position], direction: "newer", limit: 1 });
-      return records.find((record) => formatRecordLocation(record) === name) ?? null;
-    },
+  const load = async (read: ReadApi): Promise<RecordDto | null> => {
+    const known = loaded.find((record) => formatRecordLocation(record) === name);
+    if (known !== undefined || position === undefined) return known ?? null;
+    const { records } = await read("readRecords", { topic, from: [position], direction: "newer", limit: 1 });
+    return records.find((record) => formatRecordLocation(record) === name) ?? null;
+  };
+  // Compaction can remove the record, and a missing one can still be written.
+  const { data, error } = useReading(["record", topic, name], position && load, {
+    refreshMs: (last) => last === null && defaultRefreshMs,
+    startsEmpty: true,
   });
-  if (position === undefined) return undefined;
   const isDeleted = partitions.some(
-    ({ partition, start }) => partition === position.partition && position.offset < start,
+    ({ partition, start }) => partition === position?.partition && position.offset < start,
   );
-  return isDeleted ? null : data;
+  return { record: isDeleted ? null : data, error };
 }
 
 /** When the page opens, the arrow keys already go through the records. */

@@ -3,7 +3,7 @@
 import { useCallback, useMemo, useState } from "react";
 import { Link } from "wouter";
 import { formatBytes, formatCount } from "../../../look/format.ts";
-import { type ApiResult, callApi } from "../../api.ts";
+import type { ApiResult, ReadApi } from "../../api.ts";
 import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import { useConsoleInfo } from "../../parts/cluster-command.tsx";
 import { Unknown } from "../../parts/count.tsx";
@@ -27,7 +27,7 @@ type Measured = ApiResult<"measureTopics">[number];
 const refreshMs = 15_000;
 const byName = { by: "name", isDown: false };
 const noTopics: readonly ListedTopic[] = [];
-const measure = (topics: string[], signal: AbortSignal) => callApi("measureTopics", { topics }, signal);
+const measure = (topics: string[], read: ReadApi) => read("measureTopics", { topics });
 const nameOf = ({ name }: TopicRow): string => name;
 
 export function TopicsPage() {

@@ -1,6 +1,8 @@
 /** Loads an existing record as a draft, with all its bytes. */
+
 import type { BytesPreview } from "../../../../../server/records/record-value.ts";
 import type { RecordDto } from "../../../../../server/records/to-record-dto.ts";
+import { downloadRecordPart } from "../../../api.ts";
 import { recordDownloadUrl } from "../records/record-address.ts";
 import { decodeBase64 } from "../values/value-kinds.ts";
 import { bytesToDraftPart, type DraftKeyOrValue, findEditableRecordJson, type RecordDraft } from "./draft.ts";
@@ -31,7 +33,5 @@ export async function loadRecordDraft(topic: string, record: RecordDto): Promise
 async function load(address: string, bytes: BytesPreview | null, json?: string): Promise<DraftKeyOrValue> {
   const known = bytes && decodeBase64(bytes.base64);
   if (known === null || known.length === bytes?.size) return bytesToDraftPart(known, json);
-  const response = await fetch(address);
-  if (!response.ok) throw new Error("The record no longer exists.");
-  return bytesToDraftPart(new Uint8Array(await response.arrayBuffer()), json);
+  return bytesToDraftPart(await downloadRecordPart(address), json);
 }

@@ -11,7 +11,7 @@ export function useNewestValues(topic: string, partitions: number): string[] {
     offset: Number.MAX_SAFE_INTEGER,
   }));
   const input = { topic, from, direction: "older", limit: shapeSample.records } as const;
-  const { data } = useApi("readRecords", from.length > 0 ? input : undefined);
+  const { data } = useApi("readRecords", from.length > 0 ? input : undefined, { refreshMs: false });
   return (data?.records ?? []).flatMap(({ value }) =>
     value === null ? [] : [new TextDecoder().decode(decodeBase64(value.base64))],
   );

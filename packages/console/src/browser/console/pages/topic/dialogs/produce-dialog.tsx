@@ -1,9 +1,9 @@
 /** Produces a record: a new one, or an edited copy of an existing one. */
 import { findShapeDifference } from "@samsa/values/json-shape";
-import { useQueryClient } from "@tanstack/react-query";
 import { type FormEvent, type Ref, useEffect, useRef, useState } from "react";
 import { Link } from "wouter";
-import { callApi } from "../../../api.ts";
+// biome-ignore lint/style/noRestrictedImports: a record is written with the schemas of that moment
+import { callApi, readApi } from "../../../api.ts";
 import { ClusterCommandSnippet, useConsoleInfo } from "../../../parts/cluster-command.tsx";
 import { Dialog } from "../../../parts/dialog.tsx";
 import { LineEndPreservingTextArea } from "../../../parts/exact-text-area.tsx";
@@ -24,7 +24,7 @@ import {
 } from "./draft.ts";
 import { useNewestValues } from "./newest-values.ts";
 import { TopicNameInput } from "./topic-field.tsx";
-import { MissingSchemaWarning, subjectsQuery, useSubjects } from "./topic-schemas.tsx";
+import { MissingSchemaWarning, useSubjects } from "./topic-schemas.tsx";
 
 interface ProduceDialogProps {
   readonly topic: string;
@@ -50,7 +50,6 @@ export function ProduceDialog({ topic, partitions, draft: given = emptyRecordDra
     setWarned(false);
   };
   const { hasSchemas, registryAddress } = useConsoleInfo().data ?? {};
-  const queries = useQueryClient();
   const subjects = useSubjects();
   const shown = withTopicSchemas(draft, to, subjects);
   const newest = useNewestValues(topic, partitions);
@@ -63,7 +62,7 @@ export function ProduceDialog({ topic, partitions, draft: given = emptyRecordDra
   /** The schemas may not have arrived yet. */
   const complete = async (): Promise<RecordDraft> => {
     if (!hasSchemas || isWarned || ![draft.key, draft.value].some(followsTopic)) return shown;
-    const current = await queries.fetchQuery(subjectsQuery).catch(({ message }: Error) => {
+    const current = await readApi("listSubjects", {}).catch(({ message }: Error) => {
       setWarned(true);
       throw new Error(`It is unknown whether ${to} has a schema: ${message}`);
     });

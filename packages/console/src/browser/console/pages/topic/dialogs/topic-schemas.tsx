@@ -1,17 +1,12 @@
 /** Whether the registry has a schema for a topic's keys or values. Consumers that use it stop at a record without one. */
-import { queryOptions, useQuery } from "@tanstack/react-query";
-import { callApi } from "../../../api.ts";
-import { useConsoleInfo } from "../../../parts/cluster-command.tsx";
 
-export const subjectsQuery = queryOptions({
-  queryKey: ["schemas", "subjects"],
-  queryFn: () => callApi("listSubjects", {}),
-});
+import { useConsoleInfo } from "../../../parts/cluster-command.tsx";
+import { useApi } from "../../../reading.ts";
 
 /** Empty until they are known, and without a registry. */
 export function useSubjects(): readonly string[] {
-  const enabled = useConsoleInfo().data?.hasSchemas === true;
-  return useQuery({ ...subjectsQuery, enabled }).data ?? [];
+  const hasSchemas = useConsoleInfo().data?.hasSchemas === true;
+  return useApi("listSubjects", hasSchemas ? {} : undefined).data ?? [];
 }
 
 export function MissingSchemaWarning({ subject }: { readonly subject: string }) {

@@ -1,6 +1,7 @@
 /** The time axis below the log: a histogram of records, and a handle that shows the offsets at a time. */
+
 import { useEffect, useRef, useState } from "react";
-import { callApi } from "../../../api.ts";
+import { useApi } from "../../../reading.ts";
 import { formatTime } from "../format-time.ts";
 import { interpolateOffsets, recordsPerInterval } from "./history.ts";
 import { useOffsetHistory } from "./use-history.ts";
@@ -94,24 +95,16 @@ function Arrivals({ counts, share }: { readonly counts: readonly number[]; reado
 function useNewest(topic: string, setMoment: (moment: OffsetsAtTimestamp) => void): (time: number | undefined) => void {
   const requested = useRef<number>(undefined);
   const [pendingTime, setPendingTime] = useState<number>();
+  const input = pendingTime === undefined ? undefined : { topic, times: [pendingTime] };
+  const { data } = useApi("offsetsAtTime", input, { refreshMs: false, startsEmpty: true });
   useEffect(() => {
-    if (pendingTime === undefined) return;
-    let isOver = false;
-    const settle = (): void => {
-      if (!isOver) setPendingTime(requested.current === pendingTime ? undefined : requested.current);
-    };
-    callApi("offsetsAtTime", { topic, times: [pendingTime] }).then(([found]) => {
-      if (!isOver && found !== undefined && requested.current === pendingTime)
-        setMoment({
-          time: pendingTime,
-          offsets: new Map(found.offsets.map(({ partition, offset }) => [partition, offset])),
-        });
-      settle();
-    }, settle);
-    return () => {
-      isOver = true;
-    };
-  }, [pendingTime, topic, setMoment]);
+    const [found] = data ?? [];
+    if (found === undefined) return;
+    const { time, offsets } = found;
+    const isLatest = requested.current === time;
+    if (isLatest) setMoment({ time, offsets: new Map(offsets.map(({ partition, offset }) => [partition, offset])) });
+    setPendingTime(isLatest ? undefined : requested.current);
+  }, [data, setMoment]);
   return (time) => {
     requested.current = time;
     setPendingTime((current) => current ?? time);

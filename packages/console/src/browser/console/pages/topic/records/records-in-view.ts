@@ -68,7 +68,7 @@ export class RecordListModel {
   #target = { row: 0 };
   #jumps = 0;
   #isJumping = true;
-  #error: Error | undefined;
+  #failure: { readonly error: Error; readonly jump: number; readonly retry: () => Promise<void> } | undefined;
   /** The ends at which records are being loaded. */
   #loading = new Set<"older" | "newer">();
   #rows: RecordListRows;
@@ -112,7 +112,6 @@ export class RecordListModel {
   ): Promise<void> {
     const jump = ++this.#jumps;
     this.#isJumping = true;
-    this.#error = undefined;
     this.#loading.clear();
     this.#changed();
     try {
@@ -121,6 +120,7 @@ export class RecordListModel {
       const newer = await this.#requests.read(positions, "newer", pageRecords);
       if (jump !== this.#jumps) return;
       this.#window = addNewerRecords(addOlderRecords(emptyRecordWindow(positions), older), newer);
+      this.#failure = undefined;
       this.#shift = row ?? countRowsBeforePositions(this.#bounds, positions);
       this.#putRight();
       // More records may have arrived since the end of the log was requested.
@@ -128,9 +128,10 @@ export class RecordListModel {
       if (row === undefined) this.#target = { row: this.#shift + (isEnd ? serial + records.length : 0) };
     } catch (error) {
       if (jump !== this.#jumps) return;
-      this.#error = errorOf(error);
+      this.#failure = { error: errorOf(error), jump, retry: () => this.#jumpBy(find) };
     }
-    this.#isJumping = false;
+    // Until a jump succeeds, the loaded records are those of another position, and none is added to them.
+    this.#isJumping = this.#failure !== undefined;
     this.#changed();
   }
 
@@ -155,13 +156,18 @@ export class RecordListModel {
       if (jump !== this.#jumps) return;
       this.#window = direction === "older" ? addOlderRecords(this.#window, page) : addNewerRecords(this.#window, page);
       this.#putRight();
-      this.#error = undefined;
+      this.#failure = undefined;
     } catch (error) {
       if (jump !== this.#jumps) return;
-      this.#error = errorOf(error);
+      this.#failure = { error: errorOf(error), jump, retry: () => this.load(direction, limit) };
     }
     this.#loading.delete(direction);
     this.#changed();
+  }
+
+  /** Repeats the jump or the loading that has failed, unless another jump has begun since. */
+  async retry(): Promise<void> {
+    if (this.#failure?.jump === this.#jumps) await this.#failure.retry();
   }
 
   /** Loads new records. Called while the end of the log is visible. */
@@ -206,7 +212,7 @@ export class RecordListModel {
       isNearEnd,
       isJumping: this.#isJumping,
       waiting,
-      error: this.#error,
+      error: this.#failure?.error,
     };
   }
 

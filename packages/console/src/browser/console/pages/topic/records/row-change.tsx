@@ -38,7 +38,7 @@ export function RowChangeLine({ change: { operation, fields } }: { readonly chan
 }
 
 export function RowChangeDetails({ change, at }: { readonly change: RowChangeDto; readonly at: RecordLocation }) {
-  const { data: compared, state } = useApi("compareRow", change.isCompared ? undefined : at);
+  const { data: compared, state } = useApi("compareRow", change.isCompared ? undefined : at, { refreshMs: false });
   const isFetching = !change.isCompared && state === "loading";
   const { operation, fields, isCompared } = compared ?? change;
   return (

@@ -35,6 +35,7 @@ export function useCountInRanges(
 ): { readonly count: number; readonly isExact: boolean } {
   const isCounted = offsets > 0 && offsets <= countedMax.offsets && partitions.length <= countedMax.partitions;
   const { state, data } = useApi("countLag", isCounted ? { partitions: [...partitions] } : undefined, {
+    refreshMs: false,
     keepsPrevious: true,
   });
   if (!isCounted || state !== "current") return { count: offsets, isExact: offsets === 0 };

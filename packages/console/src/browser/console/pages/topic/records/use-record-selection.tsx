@@ -1,12 +1,12 @@
 /** Which records are saved or copied: all that match the search, or the newest of them. */
-import { useQuery } from "@tanstack/react-query";
+
 import { useState } from "react";
 import type { RecordSelection } from "../../../../../server/selection/selected-records.ts";
 import { ErrorNotice } from "../../../parts/notices.tsx";
-import { formatLogPosition } from "../address.ts";
+import { useApi } from "../../../reading.ts";
 import { formatTime } from "../format-time.ts";
 import { type RecordSearch, toSearchRequest } from "../search/search-query.ts";
-import { searchStartPositions } from "../search/use-search.ts";
+import { searchStartInput } from "../search/use-search.ts";
 import type { TopicUrlState } from "../use-topic-address.ts";
 
 interface ChosenRecordsOptions {
@@ -24,15 +24,13 @@ export function useRecordSelection({ topic, partitions, address: { at, search } 
   const [newest, setNewest] = useState<number>();
   const [isWhole, setWhole] = useState(search === undefined);
   const position = isWhole ? "start" : at;
-  const { data: from, error } = useQuery({
-    queryKey: ["selection", topic, partitions, formatLogPosition(position)],
-    queryFn: () => searchStartPositions(topic, position, partitions),
-    gcTime: 0,
+  const { data: from, error } = useApi("findPositions", searchStartInput(topic, position, partitions), {
+    startsEmpty: true,
   });
   const selection: RecordSelection | undefined = from && {
     topic,
     from: [...from],
-    ...toSearchRequest(search),
+    ...toSearchRequest(search, position),
     ...(newest !== undefined && { newest }),
   };
   const fields = (

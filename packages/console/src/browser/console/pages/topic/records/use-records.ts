@@ -1,7 +1,10 @@
 /** The records of a topic as React state: what is loaded, and how the list moves. */
+
 import { useCallback, useEffect, useMemo, useState, useSyncExternalStore } from "react";
 import type { OffsetsAtTime } from "../../../../../server/operations/records/offsets-at-time.ts";
-import { callApi } from "../../../api.ts";
+// biome-ignore lint/style/noRestrictedImports: the list merges pages itself, shows its error, and retries with `useRetry`
+import { readApi } from "../../../api.ts";
+import { useRetry } from "../../../reading.ts";
 import { formatLogPosition } from "../address.ts";
 import { positionsAtRecordCount } from "../log/history.ts";
 import type { TopicUrlState } from "../use-topic-address.ts";
@@ -30,8 +33,9 @@ export function useRecords({ topic, bounds, history, address, isLive }: RecordsO
   const view = useMemo(
     () =>
       new RecordListModel({
-        read: (from, direction, limit) => callApi("readRecords", { topic, from: [...from], direction, limit }),
-        find: (partitions, position) => callApi("findPositions", { topic, partitions: [...partitions], at: position }),
+        read: (from, direction, limit) => readApi("readRecords", { topic, from: [...from], direction, limit }),
+        find: (partitions, position) =>
+          readApi("findPositions", { topic, partitions: [...partitions], at: position, ignoresOutliers: true }),
       }),
     [topic],
   );
@@ -49,6 +53,7 @@ export function useRecords({ topic, bounds, history, address, isLive }: RecordsO
   useEffect(() => {
     if (isLive && isAtBottom) void view.follow();
   }, [view, bounds, isLive, isAtBottom]);
+  useRetry(rows.error, () => void view.retry());
 
   return {
     rows,

@@ -3,7 +3,8 @@
  * themselves, and an error in them is shown at its position.
  */
 import { type FormEvent, type KeyboardEvent, type RefObject, useState } from "react";
-import { type ApiResult, callApi } from "../../../api.ts";
+// biome-ignore lint/style/noRestrictedImports: the syntax is checked when the form is submitted
+import { type ApiResult, readApi } from "../../../api.ts";
 import { looksLikeFieldFilter, type RecordSearch, type RecordSearchKind, searchKindLabels } from "./search-query.ts";
 
 interface SearchFormProps {
@@ -35,7 +36,9 @@ export function SearchForm({ search, input, find, goToList }: SearchFormProps) {
     const guessed = chosen ?? (looksLikeFieldFilter(text) ? "fields" : search?.kind === "key" ? "key" : "text");
     // Another search for the same text stays what it was.
     const next = { text, kind: chosen === undefined && search?.text === text ? search.kind : guessed };
-    const found = next.kind === "fields" && text !== "" ? await callApi("checkFilter", { filter: text }) : null;
+    // If the server does not respond, the search says so, and waits for it.
+    const found =
+      next.kind === "fields" && text !== "" ? await readApi("checkFilter", { filter: text }).catch(() => null) : null;
     if (found === null) return find(text === "" ? undefined : next);
     setValidationError(found);
     input.current?.focus();

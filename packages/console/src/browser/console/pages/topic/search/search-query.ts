@@ -1,5 +1,7 @@
 /** What a topic is searched for: a text anywhere, a text in the keys, or conditions on fields. */
+
 import type { FeedInput } from "../../../api.ts";
+import type { LogPosition } from "../records/records-in-view.ts";
 
 export type RecordSearchKind = "text" | "key" | "fields";
 
@@ -28,11 +30,15 @@ export function toSearchUrlParams(search: RecordSearch | undefined): {
   return { find: search?.text, in: search === undefined || search.kind === "text" ? undefined : search.kind };
 }
 
-/** The same as input for the server. */
-export function toSearchRequest(search: RecordSearch | undefined): Pick<FeedInput<"search">, "text" | "in" | "filter"> {
-  if (search === undefined) return {};
-  if (search.kind === "fields") return { filter: search.text };
-  return { text: search.text, ...(search.kind === "key" && { in: ["key"] }) };
+/** The same as input for the server. Records from before the time `at` can follow its position, and are left out. */
+export function toSearchRequest(
+  search: RecordSearch | undefined,
+  at: LogPosition,
+): Pick<FeedInput<"search">, "text" | "in" | "filter" | "sinceMs"> {
+  const since = typeof at === "object" && "time" in at ? { sinceMs: at.time } : {};
+  if (search === undefined) return since;
+  if (search.kind === "fields") return { ...since, filter: search.text };
+  return { ...since, text: search.text, ...(search.kind === "key" && { in: ["key"] }) };
 }
 
 /** A name, and then a sign or a word that compares it, as in `total > 100`, `city = Oslo` or `key.startsWith("a")`. */

@@ -13,7 +13,7 @@ import type { LogPosition, RecordListRows } from "../records/records-in-view.ts"
 import { isDeletedRecord, type PartitionOffsetRanges } from "../records/rows.ts";
 import { useCountInRanges } from "../records/use-record-count.ts";
 import type { RecordSearch } from "./search-query.ts";
-import { type SearchProgress, useSearch } from "./use-search.ts";
+import { type SearchProgress, type TopicSearch, useSearch } from "./use-search.ts";
 
 interface SearchResultsProps {
   readonly topic: string;
@@ -30,20 +30,30 @@ interface SearchResultsProps {
   readonly find: (search: RecordSearch | undefined) => void;
 }
 
+const noRecords: readonly RecordDto[] = [];
 const nothing = (): void => {};
 
 export function SearchResults({ topic, search, at, bounds, isPartial, find, ...list }: SearchResultsProps) {
-  const { found: matches, start, progress, error, lacksSchemas } = useSearch({ topic, search, at, bounds });
+  const { state, progress, start, error, stop, goOn } = useSearch({
+    topic,
+    search,
+    at,
+    partitions: [...bounds.keys()],
+  });
+  const matches = progress?.found ?? noRecords;
   const found = useMemo(() => matches.filter((record) => !isDeletedRecord(bounds, record)), [matches, bounds]);
-  // The ends at the start of the search. The progress counts offsets, which include transaction markers.
-  const [ends] = useState(bounds);
+  const ends = new Map(progress?.ends.map(({ partition, offset }) => [partition, offset]));
+  // The progress counts offsets, which include transaction markers.
   const ranges = start
-    .map(({ partition, offset: from }) => ({ topic, partition, from, to: ends.get(partition)?.end ?? from }))
+    .map(({ partition, offset: from }) => ({ topic, partition, from, to: ends.get(partition) ?? from }))
     .filter(({ from, to }) => to > from);
   const offsets = ranges.reduce((sum, { from, to }) => sum + to - from, 0);
-  const isComplete = progress.searched === progress.total && offsets === progress.total;
+  const isComplete = state === "complete" && offsets === progress?.total;
   const { count, isExact } = useCountInRanges(ranges, isComplete ? offsets : 0);
   const counted = isComplete && isExact ? { ...progress, searched: count, total: count } : progress;
+  const isUnderWay = state === "running" || state === "failed";
+  const isInVain = state === "complete" && found.length === 0;
+  const hasGrown = [...ends].some(([partition, end]) => (bounds.get(partition)?.end ?? 0) > end);
   const [target] = useState({ row: 0 });
   const rows = useMemo<RecordListRows>(
     () => ({
@@ -65,25 +75,33 @@ export function SearchResults({ topic, search, at, bounds, isPartial, find, ...l
     <div className="topic-records-list">
       <div className="topic-records-status">
         <p role="status" title={isComplete && isExact ? undefined : markersNote}>
-          {bounds.size > 0 && formatProgress(found.length, at, counted)}
+          {bounds.size > 0 && (counted === undefined ? formatStart(state) : formatProgress(found.length, at, counted))}
           {isPartial && (bounds.size > 0 ? ". Not all partitions were searched." : "No partition can be searched.")}
         </p>
-        {progress.isRunning && (
-          <button type="button" className="button small" onClick={progress.stop}>
+        {hasGrown && !isUnderWay && (
+          <>
+            <span className="quiet">Later records were not searched.</span>
+            <button type="button" className="button small" onClick={() => find(search)}>
+              Search again
+            </button>
+          </>
+        )}
+        {isUnderWay && (
+          <button type="button" className="button small" onClick={stop}>
             Stop
           </button>
         )}
-        {progress.goOn !== undefined && (
-          <button type="button" className="button small" onClick={progress.goOn}>
+        {state === "paused" && (
+          <button type="button" className="button small" onClick={goOn}>
             Continue
           </button>
         )}
-        {search.kind === "fields" && found.length === 0 && !progress.isRunning && (
+        {search.kind === "fields" && isInVain && (
           <button type="button" className="button small" onClick={() => find({ ...search, kind: "text" })}>
             Search for it as a text
           </button>
         )}
-        {search.kind === "text" && search.text.includes("=") && found.length === 0 && !progress.isRunning && (
+        {search.kind === "text" && search.text.includes("=") && isInVain && (
           <button type="button" className="button small" onClick={() => find({ ...search, kind: "fields" })}>
             Search by fields
           </button>
@@ -91,15 +109,13 @@ export function SearchResults({ topic, search, at, bounds, isPartial, find, ...l
         <button type="button" className="button small" onClick={() => find(undefined)}>
           All records
         </button>
-        {progress.isRunning && (
-          <progress value={progress.searched} max={Math.max(1, progress.total)} aria-label="Searched" />
+        {state === "running" && (
+          <progress value={progress?.searched ?? 0} max={Math.max(1, progress?.total ?? 0)} aria-label="Searched" />
         )}
       </div>
       {error !== undefined && <ErrorNotice error={error} />}
-      {search.kind === "fields" && found.length === 0 && !progress.isRunning && (
-        <MissingFields topic={topic} filter={search.text} />
-      )}
-      {lacksSchemas && (
+      {search.kind === "fields" && isInVain && <MissingFields topic={topic} filter={search.text} />}
+      {progress?.lacksSchemas && (
         <p className="notice warning">
           The schema registry is unavailable, so keys and values of 8 bytes were searched as bytes. If they have a
           schema, matches may be missing.
@@ -121,13 +137,15 @@ export function SearchResults({ topic, search, at, bounds, isPartial, find, ...l
 }
 
 function MissingFields({ topic, filter }: { readonly topic: string; readonly filter: string }) {
-  const { data: fields = [] } = useApi("findMissingFields", { topic, filter });
+  const { data: fields = [] } = useApi("findMissingFields", { topic, filter }, { refreshMs: false });
   if (fields.length === 0) return null;
   return <p className="notice">None of the newest records has the field {fields.join(" or ")}.</p>;
 }
 
-function formatProgress(found: number, at: LogPosition, { searched, total, time, isRunning }: SearchProgress): string {
-  if (total === 0 && isRunning) return "Searching …";
+const formatStart = (state: TopicSearch["state"]): string =>
+  state === "running" ? "Searching …" : "Nothing has been searched yet";
+
+function formatProgress(found: number, at: LogPosition, { searched, total, time }: SearchProgress): string {
   const since = typeof at === "object" && "time" in at ? ` since ${formatTime(at.time)}` : "";
   const words = `${formatCount(found)} found`;
   const order = found > 1 ? ", newest first" : "";

@@ -1,21 +1,38 @@
-/** A search as React state: the matches so far, what was searched, and what is left. */
-import { useCallback, useEffect, useRef, useState } from "react";
+/**
+ * A search as React state: the matches so far, what was searched, and what is left. It runs in parts. A part ends when
+ * it has found enough, is stopped or fails, and the next one continues at its last positions.
+ */
+import { useEffect, useState } from "react";
 import type { PartitionPosition, RecordDto } from "../../../../../server/records/to-record-dto.ts";
-import { callApi } from "../../../api.ts";
+import type { ApiInput } from "../../../api.ts";
 import { subscribeToJobFeed } from "../../../live.ts";
+import { useApi, useRetry } from "../../../reading.ts";
 import type { LogPosition } from "../records/records-in-view.ts";
-import type { PartitionOffsetRanges } from "../records/rows.ts";
 import { type RecordSearch, toSearchRequest } from "./search-query.ts";
 
 export interface SearchProgress {
+  readonly found: readonly RecordDto[];
+  /** The number of offsets that were searched, and of all offsets in the range. */
   readonly searched: number;
   readonly total: number;
   /** The time back to which everything was searched. */
   readonly time: number | null;
-  readonly isRunning: boolean;
-  /** Continues a search that has found enough or was stopped; undefined if nothing is left. */
-  readonly goOn: (() => void) | undefined;
-  readonly stop: () => void;
+  /** Where the search has begun. Later records are not searched. */
+  readonly ends: readonly PartitionPosition[];
+  readonly next: readonly PartitionPosition[];
+  readonly lacksSchemas: boolean;
+}
+
+export interface TopicSearch {
+  /** A search that has failed goes on by itself. A paused one was stopped, or has found enough. */
+  readonly state: "running" | "failed" | "paused" | "complete";
+  /** Undefined until the server has searched something. */
+  readonly progress: SearchProgress | undefined;
+  /** The oldest positions that are searched. */
+  readonly start: readonly PartitionPosition[];
+  readonly error: Error | undefined;
+  stop(): void;
+  goOn(): void;
 }
 
 interface SearchOptions {
@@ -23,77 +40,55 @@ interface SearchOptions {
   readonly search: RecordSearch;
   /** Only newer records are searched. */
   readonly at: LogPosition;
-  readonly bounds: PartitionOffsetRanges;
+  readonly partitions: readonly number[];
 }
-
-interface Part {
-  /** The positions up to which this part searches. */
-  readonly until: readonly PartitionPosition[] | undefined;
-  readonly searchedBefore: number;
-}
-
-const wholeTopic: Part = { until: undefined, searchedBefore: 0 };
 
 /** For one search: another one needs a component with another key. */
-export function useSearch({ topic, search, at, bounds }: SearchOptions) {
-  const [found, setFound] = useState<readonly RecordDto[]>([]);
-  const [state, setState] = useState({ searched: 0, total: 0, time: null as number | null });
-  const [part, setPart] = useState(wholeTopic);
-  const [next, setNext] = useState<readonly PartitionPosition[]>();
-  const [start, setStart] = useState<readonly PartitionPosition[]>([]);
-  const [error, setError] = useState<Error>();
-  const [isRunning, setRunning] = useState(true);
-  const [lacksSchemas, setLacksSchemas] = useState(false);
-  const end = useRef<() => void>(undefined);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: nothing else changes during a search but the ends of the log
+export function useSearch({ topic, search, at, partitions }: SearchOptions): TopicSearch {
+  const input = searchStartInput(topic, at, partitions);
+  const { data: start, error: startError } = useApi("findPositions", input, { refreshMs: false, startsEmpty: true });
+  const [progress, setProgress] = useState<SearchProgress>();
+  /** The running part, with the progress at its start. */
+  const [part, setPart] = useState<{ readonly before: SearchProgress | undefined } | undefined>({ before: undefined });
+  const [partError, setPartError] = useState<Error>();
+  // biome-ignore lint/correctness/useExhaustiveDependencies: nothing else changes during a search
   useEffect(() => {
-    let isOver = false;
-    setError(undefined);
-    setRunning(true);
-    const fail = (failure: Error): void => {
-      if (isOver) return;
-      setError(failure);
-      setRunning(false);
-    };
-    const begin = (from: readonly PartitionPosition[]): void => {
-      if (isOver) return;
-      setStart(from);
-      const range = { topic, from: [...from], ...(part.until && { until: [...part.until] }) };
-      end.current = subscribeToJobFeed(
-        "search",
-        { ...range, ...toSearchRequest(search) },
-        (progress) => {
-          if (progress.found.length > 0) setFound((before) => [...before, ...progress.found]);
-          const searched = part.searchedBefore + progress.searched;
-          setState({ searched, total: part.searchedBefore + progress.total, time: progress.time });
-          setNext(progress.next);
-          if (progress.lacksSchemas) setLacksSchemas(true);
-          if (progress.isDone) setRunning(false);
-        },
-        fail,
-      ).close;
-    };
-    searchStartPositions(topic, at, [...bounds.keys()]).then(begin, fail);
-    return () => {
-      isOver = true;
-      end.current?.();
-    };
-  }, [part]);
-  const stop = useCallback(() => {
-    end.current?.();
-    setRunning(false);
-  }, []);
-  const isLeft = !isRunning && state.searched < state.total;
-  const goOn = isLeft ? () => setPart({ until: next, searchedBefore: state.searched }) : undefined;
-  return { found, start, error, lacksSchemas, progress: { ...state, isRunning, goOn, stop } satisfies SearchProgress };
+    if (part === undefined || start === undefined) return;
+    const { before } = part;
+    const searchedBefore = before?.searched ?? 0;
+    const range = { topic, from: [...start], ...(before && { until: [...before.next] }) };
+    return subscribeToJobFeed(
+      "search",
+      { ...range, ...toSearchRequest(search, at) },
+      ({ found, searched, total, time, ends, next, lacksSchemas, isDone }) => {
+        setPartError(undefined);
+        setProgress((last) => ({
+          found: last !== undefined && found.length === 0 ? last.found : [...(last?.found ?? []), ...found],
+          searched: searchedBefore + searched,
+          total: searchedBefore + total,
+          time,
+          ends: last?.ends ?? ends,
+          next,
+          lacksSchemas: lacksSchemas || last?.lacksSchemas === true,
+        }));
+        if (isDone) setPart(undefined);
+      },
+      setPartError,
+    ).close;
+  }, [part, start]);
+  const goOn = (): void => setPart({ before: progress });
+  const error = part === undefined ? undefined : (startError ?? partError);
+  useRetry(part && partError, goOn);
+  const isComplete = progress !== undefined && progress.searched === progress.total;
+  const state = part === undefined ? (isComplete ? "complete" : "paused") : error === undefined ? "running" : "failed";
+  return { state, progress, start: start ?? [], error, stop: () => setPart(undefined), goOn };
 }
 
-/** The positions at which a search starts, and a file or a copy with it. A link to a record is no limit. */
-export async function searchStartPositions(
+/** Asks for the positions at which a search starts, and a file or a copy with it. A link to a record is no limit. */
+export function searchStartInput(
   topic: string,
   at: LogPosition,
   partitions: readonly number[],
-): Promise<readonly PartitionPosition[]> {
-  const from = typeof at === "object" && !("partition" in at) ? at : "start";
-  return callApi("findPositions", { topic, partitions: [...partitions], at: from });
+): ApiInput<"findPositions"> {
+  return { topic, partitions: [...partitions], at: typeof at === "object" && !("partition" in at) ? at : "start" };
 }

@@ -1,7 +1,9 @@
 /** The bytes of a key, a value or a header, decoded with the detected type or the one that the user has chosen. */
+
 import { useMemo, useState } from "react";
 import type { BytesPreview } from "../../../../../server/records/record-value.ts";
 import { formatBytes, formatCount } from "../../../../look/format.ts";
+import { downloadRecordPart } from "../../../api.ts";
 import { CopyButton } from "../../../parts/copy-button.tsx";
 import { formatWindow } from "../format-time.ts";
 import { type JsonToken, tokenizeJson } from "./json-text.ts";
@@ -58,11 +60,8 @@ export function BytesView({ title, bytes, missing, address }: BytesViewProps) {
         </p>
       </section>
     );
-  const load = async (): Promise<void> => {
-    const response = await fetch(address).catch(() => undefined);
-    if (response?.ok) setLoaded(new Uint8Array(await response.arrayBuffer()));
-    else setError("The record no longer exists, or the server does not respond.");
-  };
+  const load = (): Promise<void> =>
+    downloadRecordPart(address).then(setLoaded, ({ message }: Error) => setError(message));
   const shown = known.subarray(0, shownBytesMax);
   return (
     <section className="bytes">
