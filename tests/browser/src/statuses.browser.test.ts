@@ -178,7 +178,7 @@ test("a stopped database is a problem on every page, and no copy is current once
     "/flow": /Not current PostgreSQL shop-postgresql/,
     "/tables": /orders\s*Not current.*The connector shop was deleted/,
     "/views/ids": /The connector shop was deleted.*State\s*Not current.*not known to be current\./,
-    "/": /The view ids: .*The connector shop was deleted/,
+    "/": /The view ids: .*\nThe connector shop was deleted/,
   });
   assert.equal(await page.locator(".findings li", { hasText: "The view ids" }).count(), 1);
   await expectOnPages({ "/live-queries": /No live queries/, "/cluster/7": /There is no such broker/ });

@@ -233,7 +233,7 @@ test("an offline changelog is a warning of its application, and a lookup in its 
   t.mock.method(Object.getPrototypeOf(topics), "describe", async (names: string[]) =>
     offline.filter(({ name }) => names.includes(name)),
   );
-  const message = new RegExp(`${topic} has no leader for 1 of its 2 partitions`);
+  const message = new RegExp(`${topic} has no leader for its partition 1`);
   assert.match((await fetchApplicationStatus(kafka, "phone", deadline())).warnings.join(), message);
   await assert.rejects(lookUp("phone", "counts"), { code: "LEADER_NOT_AVAILABLE", message });
 });
