@@ -3,6 +3,7 @@ import type { Admin } from "../admin/admin.ts";
 import { describeGroupOf, findSlowestGroups } from "../admin/groups/slowest-groups.ts";
 import { successful } from "../admin/requests/requests.ts";
 import { Deadline } from "../cluster/deadline.ts";
+import { fetchOnce } from "../consumer/reading/fetch-once.ts";
 import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { formatTopicPartition } from "../offsets/topic-partition.ts";
@@ -36,6 +37,9 @@ export interface QueueState extends QueueCounts {
   readonly keptJobs: string | null;
 }
 
+/** `counts` reads at most so much of each partition. */
+const exactOffsetsMax = 1000;
+const exactBytesMax = 131_072;
 const keptMsMin = 3_600_000;
 const slowestGroupsOptions = { timeoutMs: 5000 };
 
@@ -58,16 +62,40 @@ export async function listQueueNames(admin: Admin): Promise<string[]> {
 
 export async function readQueueCounts(kafka: Kafka, name: string, admin: Admin = kafka.admin()): Promise<QueueCounts> {
   const [pending, delayed, dead, scheduled] = await Promise.all([
-    readPendingRanges(admin, name),
-    readDelayedRanges(admin, name),
+    readPendingRanges(admin, name).then((ranges) => countJobs(kafka, ranges)),
+    readDelayedRanges(admin, name).then((ranges) => countJobs(kafka, ranges)),
     readDead(kafka, admin, name),
     new ScheduledJobs(kafka, name).count(withoutEnd(kafka)),
   ]);
-  return {
-    pending: sum(pending.map(({ count }) => count)) + scheduled.pending,
-    delayed: sum(delayed.map(({ count }) => count)) + scheduled.delayed,
-    dead,
-  };
+  return { pending: pending + scheduled.pending, delayed: delayed + scheduled.delayed, dead };
+}
+
+/**
+ * The markers and aborted jobs of transactions have offsets too, so one job of a transaction would count as two. Only the
+ * records tell them apart, so a short range is read. Without READ, or in a long backlog, the offsets count.
+ */
+async function countJobs(kafka: Kafka, ranges: readonly UnfinishedRange[]): Promise<number> {
+  const counting = ranges.map(async ({ topic, partition, start, end, count }) => {
+    if (count === 0 || end - start > exactOffsetsMax) return count;
+    const options = {
+      deadline: kafka.requestDeadline(withoutEnd(kafka)),
+      isReadCommitted: true,
+      bytesMax: exactBytesMax,
+    };
+    try {
+      const { records } = await fetchOnce(kafka.cluster, { topic, partition, offset: start }, options);
+      let jobs = 0;
+      for (let some = records.take(); some.length > 0; some = records.take())
+        jobs += some.filter(({ offset }) => offset < end).length;
+      return Math.min(count, jobs + Math.max(0, end - records.nextOffset));
+    } catch (error) {
+      // A worker may have deleted the records meanwhile.
+      if (KafkaError.is(error) && ["TOPIC_AUTHORIZATION_FAILED", "OFFSET_OUT_OF_RANGE"].includes(error.code))
+        return count;
+      throw error;
+    }
+  });
+  return sum(await Promise.all(counting));
 }
 
 /** Each request still has the client's timeout. */

@@ -167,6 +167,21 @@ test("a job that is running at kafka.close() can add its successor to another qu
     await untilCounts("second", { pending: 1, delayed: 0, dead: 0 });
   }));
 
+test("the counts leave out the markers and aborted jobs of transactions, also without a worker", () =>
+  scene.play(async () => {
+    const producer = scene.kafka.producer({ transactionalId: "counted" });
+    const queue = scene.kafka.queue("counted");
+    for (const delayMs of [0, 3_600_000]) {
+      await producer.transaction((transaction) => queue.add("committed", { delayMs, transaction }));
+      const aborting = producer.transaction(async (transaction) => {
+        await queue.add("aborted", { delayMs, transaction });
+        throw new Error("abort");
+      });
+      await assert.rejects(aborting, /abort/);
+    }
+    await untilCounts("counted", { pending: 1, delayed: 1, dead: 0 });
+  }));
+
 test("a worker ends if its last fetch acquires a transaction marker", () =>
   scene.play(async () => {
     const producer = scene.kafka.producer({ transactionalId: "markers" });
