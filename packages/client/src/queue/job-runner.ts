@@ -243,7 +243,9 @@ export class JobRunner<Value> {
 
   async #run(consumer: JobSource["consumer"], arrival: Arrival): Promise<void> {
     const { taken, job } = arrival;
-    for (let pause = this.#pacer.pause(); pause !== undefined; pause = this.#pacer.pause()) await pause;
+    // A job that must begin in the log is paced after that, so that the starts of one fetch share a request.
+    if (job.begin === undefined)
+      for (let pause = this.#pacer.pause(); pause !== undefined; pause = this.#pacer.pause()) await pause;
     // While the job waited for its slot, its lock may have been lost, or another delivery of it may have started.
     if (taken.locked.isLost) return taken.supersede();
     if (this.#runs.absorb(taken)) return;

@@ -228,11 +228,19 @@ export const isJobEntry = (entry: LogEntry): entry is LogEntry<JobEvent> => !ent
 export const isControlEntry = (entry: LogEntry): entry is LogEntry<ControlEvent> => entry.key === controlKey;
 export const isPermitEntry = (entry: LogEntry): entry is LogEntry<PermitEvent> => entry.key === permitsKey;
 
-/** Returns undefined for other JSON, and for text that is none. */
-export function parseObject(json: Buffer | null | undefined): Readonly<Record<string, unknown>> | undefined {
+type Parsed = Readonly<Record<string, unknown>> | undefined;
+
+/** The jobs of one round have equal passes and events, which follow each other. */
+let lastParsed: { readonly text: string; readonly object: Parsed } = { text: "", object: undefined };
+
+/** Returns undefined for other JSON, and for text that is none. Several callers can get the same object. */
+export function parseObject(json: Buffer | null | undefined): Parsed {
+  const text = json?.toString() ?? "";
+  if (text === lastParsed.text) return lastParsed.object;
   try {
-    const parsed: unknown = JSON.parse(json?.toString() ?? "");
-    return typeof parsed === "object" && parsed !== null ? (parsed as Record<string, unknown>) : undefined;
+    const parsed: unknown = JSON.parse(text);
+    lastParsed = { text, object: typeof parsed === "object" && parsed !== null ? (parsed as Parsed) : undefined };
+    return lastParsed.object;
   } catch {
     return undefined;
   }
