@@ -89,9 +89,8 @@ async function countJobs(kafka: Kafka, ranges: readonly UnfinishedRange[]): Prom
         jobs += some.filter(({ offset }) => offset < end).length;
       return Math.min(count, jobs + Math.max(0, end - records.nextOffset));
     } catch (error) {
-      // A worker may have deleted the records meanwhile.
-      if (KafkaError.is(error) && ["TOPIC_AUTHORIZATION_FAILED", "OFFSET_OUT_OF_RANGE"].includes(error.code))
-        return count;
+      // A worker may also have deleted the records meanwhile. Other checks report a partition that cannot be read.
+      if (KafkaError.is(error)) return count;
       throw error;
     }
   });
