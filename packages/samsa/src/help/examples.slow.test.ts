@@ -17,7 +17,7 @@ import { allExamples, type Example } from "./testing.ts";
 
 /** These serve on a fixed port, or need a database or a store. `unused-input.test.ts` parses them. */
 const onlyParsed =
-  /^(start|dev|setup|restore-machine|deploy|console|gateway|registry|sql (server|schema)|connect (worker|copy|verify|repair|snapshot)|remote-storage re.*)$/;
+  /^(start|dev|setup|restore-machine|deploy|console|gateway|registry|sql (server|schema)|connect (worker|copy|verify|repair|rewrite|snapshot)|remote-storage re.*)$/;
 const ofFiles = /^(security|storage|dump-log|truncated-records|completion)/;
 const ofThreeNodes = /^(cluster (remove|unregister)|quorum remove-controller)$/;
 const ofStandby = /^standby/;
