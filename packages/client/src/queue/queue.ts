@@ -12,6 +12,7 @@
  */
 
 import type { Logger, World } from "@samsa/env";
+import type { PartitionBehind } from "../admin/groups/group-waiter.ts";
 import { abortSignalRule, checkOption, checkOptions, requiredRule } from "../check-options.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
 import { nonEmptyNameRule } from "../consumer/consumer-option-rules.ts";
@@ -45,7 +46,7 @@ import { QueueTopics } from "./queue-topics.ts";
 import type { StoppableWorker } from "./queue-worker.ts";
 import { QueueWorkers } from "./queue-workers.ts";
 import { withRemovalLock } from "./removal-markers.ts";
-import { controlKey, jobNameRule, recordOfEvent } from "./scheduler/job-events.ts";
+import { controlKey, jobNameRule, recordOfEvent, schedulerTopicOf } from "./scheduler/job-events.ts";
 import { type FoundJob, isFinal, type JobStatus } from "./scheduler/job-status.ts";
 import { awaitPausedWorkers } from "./scheduler/paused-workers.ts";
 import { type JobGroup, ScheduledJobs } from "./scheduler/scheduled-jobs.ts";
@@ -251,8 +252,10 @@ export class Queue<Value, Input = never> {
    * For `admin.groups.caughtUp`.
    * @internal
    */
-  awaitScheduledJobs(deadline: Deadline, onProgress: (jobs: number) => void): Promise<void> {
-    return this.#scheduled.awaitDueAttempts(deadline, onProgress);
+  awaitScheduledJobs(deadline: Deadline, onProgress: (behind: PartitionBehind) => void): Promise<void> {
+    return this.#scheduled.awaitDueAttempts(deadline, (records) =>
+      onProgress({ topic: schedulerTopicOf(this.name), partition: 0, records }),
+    );
   }
 
   /** Returns the numbers of pending, delayed and dead jobs. */

@@ -3,7 +3,6 @@ import type { Deadline } from "../../cluster/deadline.ts";
 import { fetchOnce } from "../../consumer/reading/fetch-once.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import { formatTopicPartition, type TopicPartition, type TopicPartitionOffset } from "../../offsets/topic-partition.ts";
-import { schedulerTopicOf } from "../../queue/scheduler/job-events.ts";
 import { RecordsAdmin } from "../records.ts";
 import { type AdminRequestSender, successful } from "../requests/requests.ts";
 import { describeGroupWithTopics, unlessNone } from "./describe-group.ts";
@@ -20,7 +19,7 @@ export interface PartitionBehind extends TopicPartition {
 export type AwaitScheduledJobs = (
   queue: string,
   deadline: Deadline,
-  onProgress: (jobs: number) => void,
+  onProgress: (behind: PartitionBehind) => void,
 ) => Promise<void>;
 
 export interface GroupWaiterOptions {
@@ -84,9 +83,10 @@ export class GroupWaiter {
   /** The share group of a queue gets a job with an id, a group or a priority only when the job may start. */
   async #awaitScheduledJobs(): Promise<void> {
     const { awaitScheduledJobs, deadline, onProgress } = this.#options;
-    await awaitScheduledJobs(this.#groupId, deadline, (jobs) => {
+    await awaitScheduledJobs(this.#groupId, deadline, (behind) => {
+      const jobs = behind.records;
       this.#reason = `its scheduler still has ${jobs} due ${jobs === 1 ? "job" : "jobs"}`;
-      onProgress?.([{ topic: schedulerTopicOf(this.#groupId), partition: 0, records: jobs }]);
+      onProgress?.([behind]);
     });
     this.#reason = undefined;
   }
