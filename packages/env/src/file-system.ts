@@ -25,7 +25,7 @@ export class FileSystemError extends Error {
 }
 
 /**
- * Bytes of a file that a connection sends without copying them (`Connection.sendsRanges`). They must never be
+ * Bytes of a file that a connection reads only while it sends them (`Connection.sendsRanges`). They must never be
  * overwritten or truncated, not even after `release`: the kernel keeps referring to the file's pages until the peer has
  * read them. The file may be closed, renamed, replaced or removed at any time.
  */

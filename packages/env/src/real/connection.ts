@@ -12,12 +12,14 @@ import fs from "node:fs";
 import net from "node:net";
 import type { BufferOrFileRange, Connection, ConnectionOwner, SocketFactory, TlsOptions } from "../network.ts";
 import { realClock } from "./clock.ts";
+import { stepBytes } from "./encrypted-steps.ts";
 import { FileRangeWriteQueue } from "./range-writes.ts";
 import {
   bytesAcceptedByKernel,
   detachSocketHandle,
   fileDescriptorOfHandle,
   nativeSocketHandle,
+  readTlsSocketInto,
 } from "./socket-handle.ts";
 import { loadZeroCopySystemCalls } from "./system-calls.ts";
 import { connectTls } from "./tls.ts";
@@ -116,11 +118,11 @@ export class RealConnection implements Connection {
       connection.#socket = socket;
       connection.peerCertificate = socket.authorized ? socket.getPeerX509Certificate()?.raw : undefined;
       connection.#begin(owner);
+      connection.#reuseDecryptedMemory();
       connection.#open();
     });
   }
 
-  /** Does not use the fast paths: OpenSSL's output must be copied, and writes must go through it. */
   static connectEncrypted(
     id: number,
     address: { readonly host: string; readonly port: number; readonly tls: TlsOptions },
@@ -135,6 +137,7 @@ export class RealConnection implements Connection {
     socket.once("secureConnect", () => {
       socket.setNoDelay(tcpOptions.noDelay).setKeepAlive(tcpOptions.keepAlive, tcpOptions.keepAliveInitialDelay);
       connection.#learnAddresses();
+      connection.#reuseDecryptedMemory();
       connection.#open();
     });
     return connection;
@@ -237,13 +240,27 @@ export class RealConnection implements Connection {
     this.#owner?.received(1);
   }
 
+  /**
+   * Node would allocate a buffer for each TLS record, and under load these cause several full garbage collections a
+   * second. OpenSSL passes on all that it has decrypted even after a pause, so those bytes wait in the stream.
+   */
+  #reuseDecryptedMemory(): void {
+    const socket = this.#socket;
+    decrypted ??= Buffer.allocUnsafeSlow(tlsRecordBytesMax);
+    readTlsSocketInto(socket, decrypted, (length, bytes) => {
+      if (this.#paused || socket.readableLength > 0) return socket.push(Buffer.copyBytesFrom(bytes, 0, length));
+      this.#copyOut(length === bytes.length ? bytes : bytes.subarray(0, length));
+      return true;
+    });
+  }
+
   /** Copies data if `onread` is not used. If the owner pauses, the rest goes back to the stream. */
   #copyOut(chunk: Buffer): void {
     let taken = 0;
     while (taken < chunk.length) {
       if (this.#socket.destroyed || this.#owner === undefined) return;
       if (this.#paused) {
-        this.#socket.unshift(chunk.subarray(taken));
+        this.#socket.unshift(Buffer.copyBytesFrom(chunk, taken));
         return;
       }
       const buffer = this.#owner.buffer();
@@ -265,7 +282,8 @@ export class RealConnection implements Connection {
   }
 
   get sendsRanges(): boolean {
-    return !this.#isEncrypted && this.#opened && this.#descriptorNow() >= 0 && loadZeroCopySystemCalls() !== undefined;
+    const canSend = this.#isEncrypted ? this.#carrier !== undefined : this.#opened && this.#descriptorNow() >= 0;
+    return canSend && loadZeroCopySystemCalls() !== undefined;
   }
 
   write(parts: readonly BufferOrFileRange[], done?: Done): void {
@@ -276,9 +294,8 @@ export class RealConnection implements Connection {
       done?.(failure);
       if (failure === undefined && this.queuedBytes === 0) this.#owner?.drained?.();
     };
-    if (this.#rangeWrites?.isEmpty === false || !areBuffers(parts)) {
-      assert(!this.#isEncrypted, "file ranges cannot be sent over TLS");
-      this.#rangeWrites ??= new FileRangeWriteQueue(socket);
+    if (this.#rangeWrites?.isEmpty === false || !areBuffers(parts) || this.#needsSteps(parts)) {
+      this.#rangeWrites ??= new FileRangeWriteQueue(socket, { isEncrypted: this.#isEncrypted });
       // After `close` nothing else would call back.
       if (socket.destroyed) this.#callWrittenLater(written);
       else this.#rangeWrites.add(parts, written);
@@ -296,6 +313,10 @@ export class RealConnection implements Connection {
     for (let index = 0; index < last; index++) socket.write(parts[index] ?? nothing);
     socket.write(parts[last] ?? nothing, written);
     if (last > 0) socket.uncork();
+  }
+
+  #needsSteps(parts: readonly Buffer[]): boolean {
+    return this.#carrier !== undefined && totalBytes(parts, stepBytes) > stepBytes;
   }
 
   #callWrittenLater(written: (error?: null) => void): void {
@@ -356,6 +377,9 @@ export class RealConnection implements Connection {
 }
 
 const nothing = Buffer.alloc(0);
+const tlsRecordBytesMax = 16 * 1024;
+/** Shared by all TLS connections, which copy a record out before the next one is decrypted. */
+let decrypted: Buffer | undefined;
 /** Up to this size, joining the parts is cheaper than writing them one by one. */
 const joinedBytesMax = 8 * 1024;
 

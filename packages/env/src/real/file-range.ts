@@ -98,13 +98,32 @@ export class RealFileRange implements FileRange {
         this.#position += sent;
         if (sent < length) await socket.write(this.#takeNow(Math.min(length - sent, waitingBytes)));
       }
-      if (this.#position === this.#end) return;
-      if (this.#detached === undefined) throw new Error("The file range was released before it was sent");
-      await socket.write(await this.#detached);
+      if (this.#position < this.#end) await socket.write(await this.#rest());
     } catch (error) {
       if (error instanceof FileSystemError) this.#failed(error);
       throw error;
     }
+  }
+
+  /** Fills `target` with the next bytes, for a connection that must encrypt them. */
+  async readNext(target: Buffer): Promise<void> {
+    const { file, ranges } = this.#source;
+    const position = this.#position;
+    this.#position += target.length;
+    try {
+      if (!ranges.has(this)) {
+        const rest = await this.#rest();
+        rest.copy(target, 0, rest.length - (this.#end - position));
+      } else if (file.readCached(target, position) !== target.length) await this.#read(target, position);
+    } catch (error) {
+      if (error instanceof FileSystemError) this.#failed(error);
+      throw error;
+    }
+  }
+
+  /** The bytes that were unsent when the file was closed. */
+  #rest(): Promise<Buffer> {
+    return this.#detached ?? Promise.reject(new Error("The file range was released before it was sent"));
   }
 
   async #readAhead(length: number): Promise<void> {
@@ -112,9 +131,9 @@ export class RealFileRange implements FileRange {
     await this.#read(scratch.subarray(0, length));
   }
 
-  #read(target: Buffer): Promise<Buffer> {
+  #read(target: Buffer, position: number = this.#position): Promise<Buffer> {
     return new Promise((resolve, reject) =>
-      this.#source.file.read(target, this.#position, (error, bytesRead) => {
+      this.#source.file.read(target, position, (error, bytesRead) => {
         if (error === undefined && bytesRead === target.length) resolve(target);
         else reject(error ?? this.#endedEarly());
       }),

@@ -1,4 +1,4 @@
-/** Real connections send file ranges with `sendfile`, in order with their buffers. */
+/** Real connections send file ranges with `sendfile` or encrypted in steps, in order with their buffers. */
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
@@ -9,10 +9,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { type TestContext, test } from "node:test";
+import tls from "node:tls";
 import * as fc from "fast-check";
 import type { FileRange } from "../file-system.ts";
 import { silentLogger } from "../logger.ts";
 import type { BufferOrFileRange, Connection } from "../network.ts";
+import { stepBytes } from "./encrypted-steps.ts";
 import { RealNetwork } from "./network.ts";
 import { loadZeroCopySystemCalls } from "./system-calls.ts";
 import { createRealWorld } from "./world.ts";
@@ -38,12 +40,22 @@ function fileOf(context: TestContext, directory = tmpdir()) {
   return { path, file, range, failures };
 }
 
+const securities = ["plain text", "TLS"] as const;
+const pem = (name: string): string => fs.readFileSync(join(import.meta.dirname, "testdata", `${name}.pem`), "utf8");
+
+/** Runs the test in plain text, and again over TLS. */
+function testBoth(title: string, run: (context: TestContext, security: (typeof securities)[number]) => Promise<void>) {
+  for (const security of securities) test(`${title} (${security})`, (context) => run(context, security));
+}
+
 /** The peer reads nothing until the test does. */
-async function connected() {
+async function connected(security: (typeof securities)[number] = "plain text") {
+  const serving = { cert: pem("server"), key: pem("server"), clientAuth: "none" } as const;
+  const address = { host: "127.0.0.1", port: 0, tls: security === "TLS" ? serving : undefined };
   const opened = Promise.withResolvers<Connection>();
   const closed = Promise.withResolvers<Error | undefined>();
   const events: string[] = [];
-  const listener = await new RealNetwork({ logger: silentLogger }).listen({ host: "127.0.0.1", port: 0 }, () => ({
+  const listener = await new RealNetwork({ logger: silentLogger }).listen(address, () => ({
     opened: opened.resolve,
     buffer: () => Buffer.alloc(100),
     received() {},
@@ -53,7 +65,8 @@ async function connected() {
       closed.resolve(error);
     },
   }));
-  const peer = net.connect({ port: listener.port, host: "127.0.0.1", allowHalfOpen: true });
+  const socket = net.connect({ port: listener.port, host: "127.0.0.1", allowHalfOpen: true });
+  const peer = security === "TLS" ? tls.connect({ socket, host: "127.0.0.1", ca: pem("ca") }) : socket;
   const connection = await opened.promise;
   await listener.close();
   assert.equal(connection.sendsRanges, true);
@@ -63,32 +76,52 @@ async function connected() {
       for (const part of parts) if (!Buffer.isBuffer(part)) part.release();
     });
   const readAll = (): Promise<Buffer> => buffer(peer).finally(() => peer.destroy());
-  return { connection, peer, events, write, readAll, closed: closed.promise };
+  return { connection, socket, peer, events, write, readAll, closed: closed.promise };
 }
 
 async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await new Promise((resolve) => setImmediate(resolve));
 }
 
-test("random socket writes of buffers and file ranges arrive complete and in order, and their bytes are counted", async (context) => {
+testBoth(
+  "random socket writes of buffers and file ranges arrive complete and in order, and their bytes are counted",
+  async (context, security) => {
+    const { range } = fileOf(context);
+    const length = fc.oneof(fc.integer({ min: 1, max: 9000 }), fc.integer({ min: 1, max: 3 * megabyte }));
+    const part = fc.record({ isRange: fc.boolean(), position: fc.nat(20 * megabyte), length });
+    const property = fc.property(fc.array(fc.array(part, { maxLength: 4 }), { maxLength: 5 }), async (writes) => {
+      const { connection, events, write, readAll, closed } = await connected(security);
+      const bytesOf = ({ position, length }: { position: number; length: number }) =>
+        content.subarray(position, position + length);
+      for (const parts of writes)
+        write(...parts.map((each) => (each.isRange ? range(each.position, each.length) : bytesOf(each))));
+      const expected = Buffer.concat(writes.flat().map(bytesOf));
+      const reading = readAll();
+      await until(() => events.filter((event) => event === "sent").length === writes.length);
+      assert.equal(connection.queuedBytes, 0);
+      if (security === "TLS") assert(connection.sentBytes >= expected.length);
+      else assert.equal(connection.sentBytes, expected.length);
+      connection.end();
+      assert((await reading).equals(expected));
+      assert.equal(await closed, undefined);
+    });
+    await fc.assert(property, { numRuns: 15 });
+  },
+);
+
+test("a large response over TLS waits for a slow reader in one step's memory, which the next response reuses", async (context) => {
   const { range } = fileOf(context);
-  const length = fc.oneof(fc.integer({ min: 1, max: 9000 }), fc.integer({ min: 1, max: 3 * megabyte }));
-  const part = fc.record({ isRange: fc.boolean(), position: fc.nat(20 * megabyte), length });
-  const property = fc.property(fc.array(fc.array(part, { maxLength: 4 }), { maxLength: 5 }), async (writes) => {
-    const { connection, events, write, readAll, closed } = await connected();
-    const bytesOf = ({ position, length }: { position: number; length: number }) =>
-      content.subarray(position, position + length);
-    for (const parts of writes)
-      write(...parts.map((each) => (each.isRange ? range(each.position, each.length) : bytesOf(each))));
-    const expected = Buffer.concat(writes.flat().map(bytesOf));
-    const reading = readAll();
-    await until(() => events.filter((event) => event === "sent").length === writes.length);
-    assert.deepEqual([connection.sentBytes, connection.queuedBytes], [expected.length, 0]);
-    connection.end();
-    assert((await reading).equals(expected));
-    assert.equal(await closed, undefined);
-  });
-  await fc.assert(property, { numRuns: 25 });
+  const allocations = context.mock.method(Buffer, "allocUnsafeSlow");
+  const { connection, events, write, readAll } = await connected("TLS");
+  const handedOver = context.mock.method(tls.TLSSocket.prototype, "write");
+  write(range());
+  write(content);
+  connection.end();
+  assert((await readAll()).equals(Buffer.concat([content, content])));
+  assert.deepEqual(events.slice(0, 2), ["sent", "sent"]);
+  const written = handedOver.mock.calls.map((call) => call.arguments[0] as Buffer);
+  assert.deepEqual(new Set(written.map(({ length }) => length)), new Set([stepBytes]));
+  assert(allocations.mock.calls.filter((call) => call.arguments[0] >= stepBytes).length <= 1);
 });
 
 test("a file range sent with sendfile waits for a slow reader without being copied, and end() waits for the range", async (context) => {
@@ -104,50 +137,56 @@ test("a file range sent with sendfile waits for a slow reader without being copi
   assert.deepEqual(events, ["sent", "drained", "closed"]);
 });
 
-test("a peer that has half-closed its connection still gets the whole file range", async (context) => {
-  const { peer, write, readAll, closed } = await connected();
+testBoth("a peer that has half-closed its connection still gets the whole file range", async (context, security) => {
+  const { peer, write, readAll, closed } = await connected(security);
   write(fileOf(context).range());
   peer.end();
   assert((await readAll()).equals(content));
   await closed;
 });
 
-test("a deleted file is closed even if a peer stalls during its sendfile, and the peer still gets all bytes", async (context) => {
-  const { path, file, range } = fileOf(context);
-  const { connection, write, readAll } = await connected();
-  const [first, second] = [range(), range(5, 100_000)];
-  write(first);
-  write(second);
-  connection.end();
-  await until(() => first.zeroCopyBytes > 0);
-  file.closeNow();
-  fs.rmSync(path);
-  await file.close();
-  const targetOf = (link: string): string => (fs.existsSync(link) ? fs.readlinkSync(link) : "");
-  const open = fs.readdirSync("/proc/self/fd").map((descriptor) => targetOf(`/proc/self/fd/${descriptor}`));
-  assert(!open.some((target) => target.startsWith(path)));
-  assert((await readAll()).equals(Buffer.concat([content, content.subarray(5, 100_005)])));
-});
-
-test("closing hundreds of files with pending sendfile ranges leaves few descriptors open, and all bytes still arrive", async (context) => {
-  const { path } = fileOf(context);
-  const { connection, write, readAll } = await connected();
-  const descriptors = (): number => fs.readdirSync("/proc/self/fd").length;
-  const before = descriptors();
-  const ranges = Array.from({ length: 300 }, (_, index) => {
-    const file = files.openNow(path, "write");
-    const range = file.range(index * 1000, 1000, assert.fail);
+testBoth(
+  "a deleted file is closed even if a peer stalls during its range, and the peer still gets all bytes",
+  async (context, security) => {
+    const { path, file, range } = fileOf(context);
+    const { connection, write, readAll } = await connected(security);
+    const [first, second] = [range(), range(5, 100_000)];
+    write(first);
+    write(second);
+    connection.end();
+    await until(() => connection.queuedBytes < content.length);
     file.closeNow();
-    return range ?? assert.fail("no range");
-  });
-  const kept = descriptors() - before;
-  write(...ranges);
-  connection.end();
-  assert((await readAll()).equals(content.subarray(0, 300_000)));
-  assert(kept <= 16, `${kept} descriptors`);
-});
+    fs.rmSync(path);
+    await file.close();
+    const targetOf = (link: string): string => (fs.existsSync(link) ? fs.readlinkSync(link) : "");
+    const open = fs.readdirSync("/proc/self/fd").map((descriptor) => targetOf(`/proc/self/fd/${descriptor}`));
+    assert(!open.some((target) => target.startsWith(path)));
+    assert((await readAll()).equals(Buffer.concat([content, content.subarray(5, 100_005)])));
+  },
+);
 
-test("a file range that is not in the page cache is read ahead on the thread pool", async (context) => {
+testBoth(
+  "closing hundreds of files with pending ranges leaves few descriptors open, and all bytes still arrive",
+  async (context, security) => {
+    const { path } = fileOf(context);
+    const { connection, write, readAll } = await connected(security);
+    const descriptors = (): number => fs.readdirSync("/proc/self/fd").length;
+    const before = descriptors();
+    const ranges = Array.from({ length: 300 }, (_, index) => {
+      const file = files.openNow(path, "write");
+      const range = file.range(index * 1000, 1000, assert.fail);
+      file.closeNow();
+      return range ?? assert.fail("no range");
+    });
+    const kept = descriptors() - before;
+    write(...ranges);
+    connection.end();
+    assert((await readAll()).equals(content.subarray(0, 300_000)));
+    assert(kept <= 16, `${kept} descriptors`);
+  },
+);
+
+testBoth("a file range that is not in the page cache is read ahead on the thread pool", async (context, security) => {
   // The system's temporary directory may be in memory.
   const { path, file, range } = fileOf(context, "/var/tmp");
   const cached = Buffer.alloc(5000);
@@ -157,13 +196,15 @@ test("a file range that is not in the page cache is read ahead on the thread poo
   execFileSync("dd", [`if=${path}`, "iflag=nocache", "count=0", "status=none"]);
   assert.equal(file.readCached(Buffer.alloc(content.length / 2), content.length / 2), undefined);
   const reads = context.mock.method(file, "read");
-  const { connection, write, readAll } = await connected();
+  // A read that must not wait makes the kernel read ahead, which a quick disk can do in time for every step.
+  if (security === "TLS") context.mock.method(file, "readCached", () => undefined, { times: 3 });
+  const { connection, write, readAll } = await connected(security);
   const whole = range();
   write(whole);
   connection.end();
   assert((await readAll()).equals(content));
   assert(reads.mock.callCount() > 0);
-  assert(whole.zeroCopyBytes > content.length * 0.9);
+  assert.equal(whole.zeroCopyBytes > content.length * 0.9, security === "plain text");
 });
 
 test("the highest position that was sent with sendfile is still known after the file is reopened", (context) => {
@@ -206,29 +247,35 @@ test("sendfile is not used on a file system without extended attributes or the s
   for (const length of [5000, 10]) assert.equal(file.range(0, length, assert.ifError), undefined);
 });
 
-test("sendfile of a file that another program has truncated fails and closes the connection", async (context) => {
-  const { path, range, failures } = fileOf(context);
-  const { events, write, readAll, closed } = await connected();
-  fs.truncateSync(path, 3 * megabyte);
-  write(range(), Buffer.from("tail"));
-  assert((await readAll()).length <= 3 * megabyte);
-  assert.match(String(await closed), /ENODATA/);
-  assert.deepEqual([failures, events], [["ENODATA"], ["failed", "closed"]]);
-});
+testBoth(
+  "a range of a file that another program has truncated fails and closes the connection",
+  async (context, security) => {
+    const { path, range, failures } = fileOf(context);
+    const { events, write, readAll, closed } = await connected(security);
+    fs.truncateSync(path, 3 * megabyte);
+    write(range(), Buffer.from("tail"));
+    assert((await readAll()).length <= 3 * megabyte);
+    assert.match(String(await closed), /ENODATA/);
+    assert.deepEqual([failures, events], [["ENODATA"], ["failed", "closed"]]);
+  },
+);
 
 for (const closer of ["owner", "peer"] as const) {
-  test(`unsent file ranges fail once, before the closed event, when the ${closer} closes the connection`, async (context) => {
-    const { range, failures } = fileOf(context);
-    const { connection, peer, events, write, closed } = await connected();
-    write(range());
-    write(Buffer.from("later"));
-    await once(peer, "readable");
-    if (closer === "owner") connection.destroy();
-    else peer.resetAndDestroy();
-    await closed;
-    peer.destroy();
-    assert.deepEqual([failures, events, connection.queuedBytes], [[], ["failed", "failed", "closed"], 0]);
-  });
+  testBoth(
+    `unsent file ranges fail once, before the closed event, when the ${closer} closes the connection`,
+    async (context, security) => {
+      const { range, failures } = fileOf(context);
+      const { connection, socket, peer, events, write, closed } = await connected(security);
+      write(range());
+      write(Buffer.from("later"));
+      await once(peer, "readable");
+      if (closer === "owner") connection.destroy();
+      else socket.resetAndDestroy();
+      await closed;
+      peer.destroy();
+      assert.deepEqual([failures, events, connection.queuedBytes], [[], ["failed", "failed", "closed"], 0]);
+    },
+  );
 }
 
 test("loading sendfile through node:ffi prints no warning, and a Node without node:ffi works without sendfile", () => {

@@ -1,6 +1,6 @@
 /**
- * The writes of a connection that contain file ranges, and all later ones until those are sent. Node's stream cannot
- * queue a range, so they wait here, and the stream gets one piece at a time.
+ * The writes of a connection that contain file ranges or are encrypted in steps, and all later ones until those are
+ * sent. Node's stream cannot queue a range, so they wait here, and the stream gets one piece at a time.
  *
  * Invariants: parts are sent in order; nothing bypasses the stream while it has queued data; if a range cannot be read,
  * the socket is destroyed, so the peer never receives a complete frame.
@@ -8,6 +8,7 @@
 import assert from "node:assert";
 import type net from "node:net";
 import type { BufferOrFileRange } from "../network.ts";
+import { sendInSteps } from "./encrypted-steps.ts";
 import { type FileRangeSocket, RealFileRange } from "./file-range.ts";
 import { fileDescriptorOfHandle, nativeSocketHandle } from "./socket-handle.ts";
 import { loadZeroCopySystemCalls } from "./system-calls.ts";
@@ -25,11 +26,13 @@ export class FileRangeWriteQueue implements FileRangeSocket {
   /** The bytes that the kernel has accepted without the stream. */
   directBytes = 0;
   readonly #socket: net.Socket;
+  readonly #isEncrypted: boolean;
   readonly #writes: Write[] = [];
   #afterwards: (() => void) | undefined;
 
-  constructor(socket: net.Socket) {
+  constructor(socket: net.Socket, { isEncrypted }: { readonly isEncrypted: boolean }) {
     this.#socket = socket;
+    this.#isEncrypted = isEncrypted;
   }
 
   get isEmpty(): boolean {
@@ -59,7 +62,7 @@ export class FileRangeWriteQueue implements FileRangeSocket {
     socket.allowHalfOpen = true;
     for (let next = this.#writes[0]; next !== undefined; next = this.#writes[0]) {
       try {
-        await this.#send(next.parts);
+        await (this.#isEncrypted ? sendInSteps(next.parts, (bytes) => this.write(bytes)) : this.#send(next.parts));
       } catch (error) {
         socket.destroy(error as Error);
       }

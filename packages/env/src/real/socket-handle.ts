@@ -14,11 +14,31 @@ export function nativeSocketHandle(socket: net.Socket): unknown {
  */
 export function detachSocketHandle(socket: net.Socket): object | undefined {
   const handle = nativeSocketHandle(socket);
-  if (typeof handle !== "object" || handle === null) return undefined;
-  if (!("useUserBuffer" in handle) || typeof handle.useUserBuffer !== "function") return undefined;
+  if (!takesUserBuffer(handle)) return undefined;
   Reflect.set(socket, "_handle", null);
   socket.destroy();
   return handle;
+}
+
+/**
+ * Does for a TLS socket what the option `onread` does, which Node ignores for a socket that it has accepted. Changes
+ * nothing if this runtime has other sockets, which then keep emitting `data`.
+ */
+export function readTlsSocketInto(
+  socket: net.Socket,
+  buffer: Buffer,
+  callback: (length: number, buffer: Buffer) => boolean,
+): void {
+  const handle = nativeSocketHandle(socket);
+  const keys = Object.getOwnPropertySymbols(socket);
+  const [bufferKey, callbackKey] = ["kBuffer", "kBufferCb"].map((name) => keys.find((key) => key.description === name));
+  if (!takesUserBuffer(handle) || bufferKey === undefined || callbackKey === undefined) return;
+  Object.assign(socket, { [bufferKey]: buffer, [callbackKey]: callback });
+  handle.useUserBuffer(buffer);
+}
+
+function takesUserBuffer(handle: unknown): handle is { useUserBuffer(buffer: Buffer): void } {
+  return typeof handle === "object" && handle !== null && typeof Reflect.get(handle, "useUserBuffer") === "function";
 }
 
 /** Returns the TCP socket below a TLS socket, which keeps its address after it is closed. */

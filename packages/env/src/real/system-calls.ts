@@ -26,6 +26,8 @@ const RWF_NOWAIT = 8;
 const PROT_READ = 1;
 const MAP_SHARED = 1;
 const attributeName = "user.samsa.sent";
+/** Since Linux 6.5. The C library has no function for it. */
+const SYS_cachestat = 451n;
 const MAP_FAILED = 2n ** 64n - 1n;
 
 let loaded: { readonly calls: ZeroCopySystemCalls | undefined } | undefined;
@@ -60,12 +62,15 @@ function bind(ffi: typeof import("node:ffi")): ZeroCopySystemCalls {
     fsetxattr: { arguments: ["i32", "pointer", "pointer", "u64", "i32"], return: "i32" },
     mmap: { arguments: ["pointer", "u64", "i32", "i32", "i32", "i64"], return: "pointer" },
     mincore: { arguments: ["pointer", "u64", "pointer"], return: "i32" },
+    syscall: { arguments: ["i64", "i32", "pointer", "pointer", "i32"], return: "i64" },
     munmap: { arguments: ["pointer", "u64"], return: "i32" },
   });
   const pageBytes = libc.getpagesize();
   const offset = new BigInt64Array(1);
   const vector = new BigUint64Array(2);
   const mark = Buffer.alloc(6);
+  /** The first of its five counts is that of the cached pages. */
+  const cacheStatus = new BigUint64Array(5);
   let residency = new Uint8Array(0);
   return {
     sendFile(socket, file, position, length) {
@@ -86,6 +91,11 @@ function bind(ffi: typeof import("node:ffi")): ZeroCopySystemCalls {
     isCached(file, position, length) {
       const start = position - (position % pageBytes);
       const pages = Math.ceil((position + length - start) / pageBytes);
+      vector[0] = BigInt(position);
+      vector[1] = BigInt(length);
+      if (libc.syscall(SYS_cachestat, file, vector, cacheStatus, 0) === 0n && Number(cacheStatus[0]) === pages)
+        return true;
+      // `mincore` looks at each page, but also works on older kernels and on overlayfs.
       if (residency.length < pages) residency = new Uint8Array(pages);
       const size = BigInt(pages * pageBytes);
       // The mapping is never accessed, so it causes no page faults.

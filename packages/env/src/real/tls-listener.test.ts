@@ -3,13 +3,14 @@
  * quickly and at low cost.
  */
 import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import net from "node:net";
 import { join } from "node:path";
 import { Duplex } from "node:stream";
 import { test } from "node:test";
-import { connect } from "node:tls";
+import { connect, TLSSocket } from "node:tls";
 import { silentLogger } from "../logger.ts";
 import type { Connection, ConnectionOwner, TlsListenerOptions, TlsOptions } from "../network.ts";
 import { RealNetwork } from "./network.ts";
@@ -23,7 +24,7 @@ const serving: TlsListenerOptions = { cert: server, key: server, ca, clientAuth:
 
 /** Records the received data. */
 class Recorder implements ConnectionOwner {
-  readonly #buffer = Buffer.alloc(50_000);
+  readonly #buffer = Buffer.alloc(10_000);
   readonly #opened = Promise.withResolvers<Connection>();
   readonly #closed = Promise.withResolvers<Error | undefined>();
   readonly chunks: Buffer[] = [];
@@ -107,6 +108,47 @@ test("a TLS connection carries bytes both ways in order, and counts sent bytes d
   connection.end();
   assert.equal(await ours.whenClosed, undefined);
   assert.equal(await theirs.whenClosed, undefined);
+});
+
+test("paused TLS connections get nothing, and afterwards their own bytes in order, also if the peer has closed", async () => {
+  await using listening = await listen(serving);
+  const transfer = async (index: number, theirs: Recorder): Promise<void> => {
+    const ours = listening.accepted[index]!;
+    const [sending, receiving] = [await theirs.whenOpened, await ours.whenOpened];
+    // A peer that closes before it has read the session tickets would reset the connection.
+    receiving.write([Buffer.from("x")]);
+    await theirs.bytes(1);
+    let isPaused = false;
+    ours.onReceived = () => {
+      assert(!isPaused);
+      isPaused = true;
+      receiving.pause();
+      setImmediate(() => {
+        isPaused = false;
+        receiving.resume();
+      });
+    };
+    const sent = randomBytes(300_000);
+    sending.write([sent]);
+    sending.end();
+    assert.equal(await ours.whenClosed, undefined);
+    assert(Buffer.concat(ours.chunks).equals(sent));
+  };
+  const first = listening.connect();
+  await first.whenOpened;
+  const second = listening.connect();
+  await second.whenOpened;
+  await Promise.all([transfer(0, first), transfer(1, second)]);
+});
+
+test("a TLS connection that is not paused allocates no buffer for what it reads", async (context) => {
+  await using listening = await listen(serving);
+  const connection = await listening.connect().whenOpened;
+  const pushed = context.mock.method(TLSSocket.prototype, "push");
+  connection.write([Buffer.alloc(300_000)]);
+  await listening.accepted[0]!.bytes(300_000);
+  assert.equal(pushed.mock.callCount(), 0);
+  connection.destroy();
 });
 
 test("the client certificate is available when a TLS connection opens", async () => {

@@ -67,7 +67,8 @@ async function findRefusals(unit: string): Promise<string[]> {
   const isOfServiceUser = valuesOf(unit, "User").length > 0;
   assert(calls.length > 100);
   const refusals = calls.flatMap((call) => {
-    const name = call.slice(0, call.indexOf("("));
+    // strace before 6.5 only knows that call's number.
+    const name = call.slice(0, call.indexOf("(")).replace("syscall_0x1c3", "cachestat");
     if (filter.size > 0 && !filter.has(name)) return `the call ${name}`;
     const family = /^socket(?:pair)?\((\w+)/.exec(call)?.[1];
     if (family !== undefined && families.length > 0 && !families.includes(family)) return family;
