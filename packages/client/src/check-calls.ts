@@ -128,13 +128,13 @@ function errorIn(shape: Shape, value: unknown, name: string): string | undefined
   if (!isClass && (!isObject(value) || Array.isArray(value))) return sentence(shape, value, name);
   if ("values" in shape)
     return firstError(Object.entries(value), ([field, each]) => errorIn(shape.values, each, `${name}.${field}`));
-  return firstError(Object.entries(shape.fields), ([field, each]) => {
-    const own = nameOf(field);
+  return firstError(ownFieldsOf(shape.fields), ({ own, isRequired, each }) => {
     const given = (value as Readonly<Record<string, unknown>>)[own];
     if (given !== undefined && given !== null) return errorIn(each, given, `${name}.${own}`);
-    const missing = own === field ? errorIn(each, given, `${name}.${own}`) : undefined;
+    const missing = isRequired ? errorIn(each, given, `${name}.${own}`) : undefined;
+    if (missing === undefined) return undefined;
     const meant = Object.keys(value).find((key) => !hasField(shape, key) && findClosestName(key, [own]));
-    return missing === undefined || meant === undefined ? missing : `${missing}; ${meant} is unknown`;
+    return meant === undefined ? missing : `${missing}; ${meant} is unknown`;
   });
 }
 
@@ -145,14 +145,13 @@ function unknownFieldIn(shape: Shape, value: unknown, name: string): string | un
     return "list" in shape
       ? firstError(value.entries(), ([index, item]) => unknownFieldIn(shape.list, item, `${name}[${index}]`))
       : undefined;
-  const fields = fieldsOf(shape);
-  if (fields.length === 0) return undefined;
-  const names = [...new Set(fields.map(nameOf))];
-  const isOpen = name !== "options" && mayHaveOtherFields(fields);
-  const missing = names.filter((each) => !(each in value));
+  const names = namesOf(shape);
+  if (names.length === 0) return undefined;
   return firstError(Object.keys(value), (key) => {
-    if (names.includes(key) || (isOpen && !findClosestName(key, missing))) return undefined;
-    if (Reflect.get(value, key) === undefined) return undefined;
+    if (names.includes(key) || Reflect.get(value, key) === undefined) return undefined;
+    const isOpen = name !== "options" && mayHaveOtherFields(fieldsOf(shape));
+    const missing = names.filter((each) => !(each in value));
+    if (isOpen && !findClosestName(key, missing)) return undefined;
     return `${name} has no field ${key}${suggestName(key, isOpen ? missing : names)}`;
   });
 }
@@ -172,7 +171,26 @@ function fieldsOf(shape: Shape): readonly string[] {
 }
 
 function hasField(shape: Shape, key: string): boolean {
-  return fieldsOf(shape).some((field) => nameOf(field) === key);
+  return namesOf(shape).includes(key);
+}
+
+/** Calls such as `queue.add` are checked for each job, so what follows from a shape alone is computed once. */
+const knownNames = new WeakMap<object, readonly string[]>();
+const knownFields = new WeakMap<object, readonly { own: string; isRequired: boolean; each: Shape }[]>();
+
+function namesOf(shape: Shape): readonly string[] {
+  if (typeof shape === "string") return [];
+  if (!knownNames.has(shape)) knownNames.set(shape, [...new Set(fieldsOf(shape).map(nameOf))]);
+  return knownNames.get(shape) ?? [];
+}
+
+function ownFieldsOf(fields: Readonly<Record<string, Shape>>) {
+  if (!knownFields.has(fields))
+    knownFields.set(
+      fields,
+      Object.entries(fields).map(([field, each]) => ({ own: nameOf(field), isRequired: !field.endsWith("?"), each })),
+    );
+  return knownFields.get(fields) ?? [];
 }
 
 function nameOf(field: string): string {

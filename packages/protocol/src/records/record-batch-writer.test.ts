@@ -49,3 +49,26 @@ test("RecordBatchWriter writes the same batch as buildRecordBatch", async () => 
     }),
   );
 });
+
+test("the next batch reuses the memory of a recycled batch, and never that of a batch in use", () => {
+  const options = {
+    compression: compression.NONE,
+    producerId: -1,
+    producerEpoch: -1,
+    baseSequence: -1,
+    isTransactional: false,
+  };
+  const filled = (letter: string) => {
+    const writer = new RecordBatchWriter(100);
+    for (let count = 0; count < 20; count++) writer.append(0, null, letter.repeat(1000));
+    return { writer, bytes: writer.finish(options) };
+  };
+  const [kept, recycled] = [filled("a"), filled("b")];
+  const before = Buffer.from(kept.bytes);
+  recycled.writer.recycle();
+  assert.throws(() => recycled.writer.finish(options), /belongs to another batch/);
+  const [next, further] = [filled("a"), filled("c")];
+  assert.strictEqual(next.bytes.buffer, recycled.bytes.buffer);
+  assert.notStrictEqual(further.bytes.buffer, next.bytes.buffer);
+  assert.deepStrictEqual([kept.bytes, next.bytes], [before, before]);
+});

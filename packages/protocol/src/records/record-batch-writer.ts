@@ -16,6 +16,7 @@ import {
   recordBatchHeaderBytes,
   timestampType,
 } from "./record-batch.ts";
+import { giveBuffer, takeBuffer } from "./spare-buffers.ts";
 import { sizeOfVarint, sizeOfVarlong, writeVarint, writeVarlong } from "./varint.ts";
 
 /** Strings are encoded in UTF-8. */
@@ -39,6 +40,7 @@ export interface FinishBatchOptions {
 /** Up to this length, strings are first encoded as ASCII in JavaScript, without calling the native encoder. */
 const shortTextCharactersMax = 64;
 const attributesBytes = 1;
+const noBytes = Buffer.alloc(0);
 
 export class RecordBatchWriter {
   #buffer: Buffer;
@@ -46,10 +48,11 @@ export class RecordBatchWriter {
   #baseTimestamp = 0;
   #maxTimestamp = 0;
   #compressed: { readonly codec: Compression; readonly records: Buffer } | undefined;
+  #state: "open" | "finished" | "recycled" = "open";
   count = 0;
 
   constructor(initialBytes: number) {
-    this.#buffer = Buffer.allocUnsafeSlow(Math.max(initialBytes, recordBatchHeaderBytes));
+    this.#buffer = takeBuffer(Math.max(initialBytes, recordBatchHeaderBytes));
   }
 
   /** The current size of the uncompressed batch. */
@@ -102,6 +105,8 @@ export class RecordBatchWriter {
 
   finish(options: FinishBatchOptions): Buffer {
     assert(this.count > 0, "a batch must have at least one record");
+    assert(this.#state !== "recycled", "the batch's memory belongs to another batch");
+    this.#state = "finished";
     const whole = this.#whole(options);
     recordBatch.setBaseOffset(whole, 0, 0);
     recordBatch.setSizeInBytes(whole, 0, whole.length);
@@ -126,6 +131,15 @@ export class RecordBatchWriter {
     return whole;
   }
 
+  /** Passes the memory on to another batch. What `finish` has returned must no longer be in use, as in a socket's queue. */
+  recycle(): void {
+    assert(this.#state === "finished", "only a finished batch is recycled, and only once");
+    this.#state = "recycled";
+    giveBuffer(this.#buffer);
+    this.#buffer = noBytes;
+    this.#compressed = undefined;
+  }
+
   /** Returns the records after space for the header, whose content is undefined. They are compressed only once. */
   #whole({ compression: codec, compressionLevel }: FinishBatchOptions): Buffer {
     if (codec === compression.NONE) return this.#buffer.subarray(0, this.#position);
@@ -142,8 +156,10 @@ export class RecordBatchWriter {
   #reserve(bytes: number): void {
     const needed = this.#position + bytes;
     if (needed <= this.#buffer.length) return;
-    const larger = Buffer.allocUnsafeSlow(Math.max(needed, this.#buffer.length * 2));
+    assert(this.#state === "open", "a finished batch takes no more records");
+    const larger = takeBuffer(Math.max(needed, this.#buffer.length * 2));
     this.#buffer.copy(larger, 0, 0, this.#position);
+    giveBuffer(this.#buffer);
     this.#buffer = larger;
   }
 }

@@ -297,7 +297,7 @@ export class RecordAccumulator {
       partition: queue.partition,
       createdMs: sentMs ?? this.#nowMs,
       // A batch after a full one usually fills too, and growing would copy it.
-      initialBytes: isFull ? batchBytesMax : Math.min(settings.batchBytes, Math.max(1024, bytesMax * 2)),
+      initialBytes: isFull ? batchBytesMax : Math.min(settings.batchBytes, bytesMax * 2),
       settings: own,
     });
     return queue.open;
