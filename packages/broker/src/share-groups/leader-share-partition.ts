@@ -7,6 +7,7 @@
  */
 import type { SharePartitionKey, ShareStateStore } from "@samsa/coordinator";
 import type { Clock, Logger, Timer } from "@samsa/env";
+import type { ReadRequest } from "@samsa/log";
 import { errorCode } from "@samsa/protocol";
 import type { HostedPartition } from "../partitions/partition.ts";
 import { WaiterList } from "../partitions/waiter-list.ts";
@@ -21,6 +22,7 @@ import {
   SharePartition,
 } from "./partition-state/share-partition.ts";
 import type { ShareGroupSettings } from "./share-settings.ts";
+import { SizedReads, type WantedRecords } from "./sized-reads.ts";
 
 export interface SharePartitionWaiter {
   shareChanged(): void;
@@ -51,6 +53,7 @@ export class LeaderSharePartition {
   readonly settings: () => ShareGroupSettings;
   readonly waiters: WaiterList<SharePartitionWaiter> = new WaiterList();
   readonly #context: LeaderSharePartitionContext;
+  readonly #reads: SizedReads;
   #leaderEpoch: number;
   #stateEpoch = 0;
   #state: SharePartition | undefined;
@@ -75,6 +78,7 @@ export class LeaderSharePartition {
     this.partition = partition;
     this.settings = settings;
     this.#context = context;
+    this.#reads = new SizedReads(partition);
     this.#leaderEpoch = partition.leaderEpoch;
   }
 
@@ -143,6 +147,12 @@ export class LeaderSharePartition {
     if (offset === undefined || offset >= bound) return undefined;
     this.#isReading = true;
     return offset;
+  }
+
+  /** After `beginReading`. Records that were delivered before can lie far apart, so their read is not shortened. */
+  read(request: ReadRequest, wanted: WantedRecords, done: Parameters<SizedReads["read"]>[2]): void {
+    const isFresh = request.offset === this.#state?.end;
+    this.#reads.read(request, isFresh ? wanted : { ...wanted, recordsMax: Number.POSITIVE_INFINITY }, done);
   }
 
   /** Wakes only fetches that could not read meanwhile: others would find the same as before, and wake this one again. */

@@ -17,7 +17,7 @@ import type { HostedPartition, PartitionWaiter } from "../partitions/partition.t
 import { missingPartitionErrorCode } from "../topics/missing-partition.ts";
 import type { LeaderSharePartition, SharePartitionWaiter } from "./leader-share-partition.ts";
 import type { AcquiredRecords } from "./partition-state/acquired-records.ts";
-import { abortedOffsetRanges, batchBytesInRange, splitIntoBatches } from "./read-batches.ts";
+import { abortedOffsetRanges, batchBytesInRange, type ShareFetchBatch } from "./read-batches.ts";
 import type { ShareSession, TopicIdPartition } from "./share-sessions.ts";
 
 export interface ShareFetchOptions {
@@ -48,6 +48,7 @@ interface Reading {
   readonly share: LeaderSharePartition;
   readonly offset: number;
   readonly read: ReadResult;
+  readonly batches: readonly ShareFetchBatch[];
 }
 
 const nothing = (): void => {};
@@ -200,6 +201,7 @@ export class ShareFetchOperation implements PartitionWaiter, SharePartitionWaite
     // Each partition gets an equal share, so that a large one does not prevent the others from being read.
     const each = Math.max(1, Math.floor(bytesMax / begun.length));
     const { unsentFetchBytes: unsent, partitions } = this.#services;
+    const { maxRecords, minBytes } = this.#options;
     for (const { share, offset } of begun) {
       const request = {
         offset,
@@ -208,8 +210,8 @@ export class ShareFetchOperation implements PartitionWaiter, SharePartitionWaite
         upTo: boundOf(share),
         includeAborted: share.settings().isReadCommitted,
       };
-      share.partition.read(request, (read) => {
-        readings.push({ share, offset, read: read.error === errorCode.NONE ? unsent.hold(read) : read });
+      share.read(request, { recordsMax: maxRecords, bytesMin: minBytes }, (read, batches) => {
+        readings.push({ share, offset, batches, read: read.error === errorCode.NONE ? unsent.hold(read) : read });
         const finish = (): void => {
           left--;
           if (left === 0) done(readings, this.#isEnough(readings));
@@ -246,14 +248,13 @@ export class ShareFetchOperation implements PartitionWaiter, SharePartitionWaite
     for (const { share } of readings) share.doneReading();
   }
 
-  #acquire({ share, offset, read }: Reading, recordsMax: number): ShareFetchPartitionResult {
+  #acquire({ share, offset, read, batches }: Reading, recordsMax: number): ShareFetchPartitionResult {
     const empty = emptyResult(share);
     if (read.error !== errorCode.NONE || recordsMax <= 0) {
       read.release();
       // The first records were deleted meanwhile: the next fetch starts after them.
       return { ...empty, error: read.error === errorCode.OFFSET_OUT_OF_RANGE ? errorCode.NONE : read.error };
     }
-    const batches = splitIntoBatches(read.parts);
     const { session, batchSize, isExact } = this.#options;
     const acquired = share.acquire({
       member: session.memberId,
