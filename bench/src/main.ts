@@ -22,10 +22,10 @@ switch (name) {
     await runDurabilityBench(words.includes("--short"));
     break;
   }
-  case "cores": {
-    const { runCoresBench } = await import("./cores.ts");
+  case "whole": {
+    const { runWholeBench } = await import("./whole.ts");
     useTemporaryDirectory();
-    await runCoresBench(words);
+    await runWholeBench(words);
     break;
   }
   case "against": {

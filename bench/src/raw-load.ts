@@ -9,8 +9,6 @@ import { connect as connectTls } from "node:tls";
 import { openRawConnection, type RawConnection } from "@samsa/interop-tests/raw-connection";
 import { decodeMessage, encodeRequestFrame, errorCode } from "@samsa/protocol";
 import { fetchRequest } from "@samsa/protocol/messages/fetch-request";
-import { listOffsetsRequest } from "@samsa/protocol/messages/list-offsets-request";
-import { listOffsetsResponse } from "@samsa/protocol/messages/list-offsets-response";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import {
@@ -23,9 +21,6 @@ import {
 
 export const produceVersion = 9;
 export const fetchVersion = 11;
-const listOffsetsVersion = 6;
-/** The special timestamp for the log end offset. */
-const latest = -1;
 
 function batch(count: number, valueBytes: number, codec: Compression = compression.NONE): Buffer {
   const value = Buffer.alloc(valueBytes, "v");
@@ -173,26 +168,6 @@ export async function fillLedPartitions(address: string, topic: string, partitio
     left = results.filter(({ errorCode: error }) => error !== 0).map(({ index }) => index);
   }
   connection.close();
-}
-
-/** Rejects unless the broker leads all these partitions. */
-export async function countPartitionRecords(
-  address: string,
-  name: string,
-  partitions: readonly number[],
-): Promise<number> {
-  const connection = await openRawConnection(address);
-  const items = partitions.map((partitionIndex) => ({ partitionIndex, timestamp: latest }));
-  const request = { replicaId: -1, topics: [{ name, partitions: items }] };
-  const body = await connection.request(listOffsetsRequest, listOffsetsVersion, request);
-  connection.close();
-  const [topic] = decodeMessage(listOffsetsResponse, listOffsetsVersion, body).topics;
-  let count = 0;
-  for (const { errorCode: error, offset } of topic?.partitions ?? []) {
-    assert.equal(error, 0, name);
-    count += Number(offset);
-  }
-  return count;
 }
 
 export interface FetchSessionPosition {

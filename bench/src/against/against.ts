@@ -26,7 +26,7 @@ type Measure = (context: PhaseContext) => Promise<Record<string, number>>;
 const fullSpeedLoads: Readonly<Record<string, Measure>> = {
   "lz4-10": atFullSpeed(preparedLoad(prepareBatches("orders", "lz4", 10))),
   "lz4-100": atFullSpeed(preparedLoad(prepareBatches("orders", "lz4", 100))),
-  single: atFullSpeed(preparedLoad(prepareBatches("orders", "none", 1), 1)),
+  single: atFullSpeed(preparedLoad(prepareBatches("orders", "none", 1), { batchesPerTurn: 1 })),
 };
 const defaultLoads = [...Object.keys(fullSpeedLoads), "bulk-100"];
 const usage = `against takes: COMMIT kafka rounds=N seconds=N loads=${defaultLoads.join()} (or phases of steady)`;

@@ -9,12 +9,12 @@ import { bundleSamsa, printComparison } from "../beside-kafka.ts";
 import { measureOnOneBroker } from "../broker-turn.ts";
 import { withoutSyncs } from "../brokers.ts";
 import { PageCacheBallast } from "../page-cache-ballast.ts";
-import { countPartitionRecords, FrameSender, produceFrame } from "../raw-load.ts";
+import { FrameSender, produceFrame } from "../raw-load.ts";
 import { writeResults } from "../results.ts";
 import type { LibraryName } from "./client-libraries.ts";
 import { ClientProcess } from "./client-process.ts";
 import type { ClientCalls } from "./clients-work.ts";
-import { waitForLeader } from "./leaders.ts";
+import { countAllRecords, type Leader, waitForLeaders } from "./leaders.ts";
 import { type Cost, measureInTurns, type Participant, rowsOf } from "./turns.ts";
 
 /** A call of the bulk load, and a batch of the backlog, have `bulk` records. */
@@ -78,20 +78,24 @@ async function produce(
 ): Promise<Map<string, Cost>> {
   const topic = `sent${createdTopics++}`;
   await createTopics(bootstrap, [{ name: topic, partitions: partitions.length }]);
-  await waitForLeader(bootstrap, topic, partitions);
+  await waitForLeaders(topic, onlyLeader(bootstrap));
   const costs = new Map<string, Cost>();
   for (const [work, recordsPerCall, callsAtOnce] of [
     ["await each send", 1, 1],
     ["send in bulk", bulk, bulkCallsAtOnce],
   ] as const) {
-    const before = await countPartitionRecords(bootstrap, topic, partitions);
+    const before = await countAllRecords(topic, onlyLeader(bootstrap));
     const cost = await client.call("produce", { topic, valueBytes, recordsPerCall, callsAtOnce, durationMs });
-    const stored = (await countPartitionRecords(bootstrap, topic, partitions)) - before;
+    const stored = (await countAllRecords(topic, onlyLeader(bootstrap))) - before;
     assert.equal(stored, cost.amount + 1, "all records are in the log");
     costs.set(`${work}, ${title}`, cost);
   }
   await deleteTopics(bootstrap, [topic]);
   return costs;
+}
+
+function onlyLeader(address: string): Leader[] {
+  return [{ listener: { address }, partitions }];
 }
 
 /** All libraries read the same topics, which none of them has written. */
@@ -117,11 +121,11 @@ class Backlogs {
     }));
     const batch = buildRecordBatch({ records });
     const frames = partitions.map((partition) => produceFrame(topic, [partition], () => batch));
-    await waitForLeader(this.#bootstrap, topic, partitions);
+    await waitForLeaders(topic, onlyLeader(this.#bootstrap));
     const sender = await FrameSender.open(this.#bootstrap);
     await sender.sendAll(batches, 3, (index) => frames[index % frames.length]!);
     sender.socket.destroy();
-    assert.equal(await countPartitionRecords(this.#bootstrap, topic, partitions), count);
+    assert.equal(await countAllRecords(topic, onlyLeader(this.#bootstrap)), count);
     return { topic, count };
   }
 }

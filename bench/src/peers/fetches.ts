@@ -1,19 +1,17 @@
 /** `npm run bench -- fetches`: many consumers of a backlog, and TLS in both directions, beside Apache Kafka. */
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { createTopics, deleteTopics } from "@samsa/interop-tests/admin";
 import { install } from "@samsa/interop-tests/install";
 import { bundleSamsa, printComparison } from "../beside-kafka.ts";
-import { sumOf } from "../broker-turn.ts";
 import type { Broker } from "../brokers.ts";
 import { PageCacheBallast } from "../page-cache-ballast.ts";
 import { prepareBatches } from "../prepared/batches.ts";
-import { countPartitionRecords, FrameSender, type Listener, produceFrame } from "../raw-load.ts";
+import { FrameSender, type Listener, produceFrame } from "../raw-load.ts";
 import { writeResults } from "../results.ts";
 import { LoadedBroker } from "../steady/loaded-broker.ts";
 import { type Backlog, BacklogReader } from "./backlog-reader.ts";
-import { findLeaders, type Leader, waitForLeader } from "./leaders.ts";
+import { countAllRecords, findLeaders, type Leader, waitForLeaders } from "./leaders.ts";
 import { asSamsa, type Cost, measureInTurns, type Participant, rowsOf } from "./turns.ts";
 
 /** The JVM's compilers need longer steps than V8's. */
@@ -60,15 +58,14 @@ export async function runFetchesBench(isShort: boolean): Promise<void> {
 class FetchedNode {
   readonly #broker: Broker;
   readonly #ballast: PageCacheBallast | undefined;
-  readonly #listeners: { readonly "plain text": Listener; readonly TLS: Listener };
+  readonly #listeners: LoadedBroker["listeners"];
   readonly #inputs: { readonly title: string; readonly batches: readonly Buffer[]; readonly backlog: Backlog }[] = [];
   #createdTopics = 0;
 
-  constructor({ broker, tlsFlags }: LoadedBroker, ballast: PageCacheBallast | undefined) {
+  constructor({ broker, listeners }: LoadedBroker, ballast: PageCacheBallast | undefined) {
     this.#broker = broker;
     this.#ballast = ballast;
-    const encrypted = { address: tlsFlags.bootstrap!, authority: readFileSync(tlsFlags.authority!, "utf8") };
-    this.#listeners = { "plain text": { address: broker.setup.bootstrap }, TLS: encrypted };
+    this.#listeners = listeners;
   }
 
   /** Writes the backlogs. */
@@ -83,7 +80,7 @@ class FetchedNode {
         await sender.sendAll(backlog.partitionRecords / size, 10, frameAt);
         sender.socket.destroy();
       }
-      assert.equal(await countRecords(topic, leaders), backlog.partitions * backlog.partitionRecords);
+      assert.equal(await countAllRecords(topic, leaders), backlog.partitions * backlog.partitionRecords);
       const { partitionRecords } = backlog;
       this.#inputs.push({ title: `batches of ${size}`, batches, backlog: { topic, partitionRecords } });
     }
@@ -101,9 +98,9 @@ class FetchedNode {
     const { topic, leaders } = await this.#createTopic(producing.partitions);
     this.#ballast?.fill();
     for (const [index, { title, batches }] of this.#inputs.entries()) {
-      const before = await countRecords(topic, leaders);
+      const before = await countAllRecords(topic, leaders);
       const [cost, sentBatches] = await this.#produce(topic, batches, durationMs);
-      const stored = (await countRecords(topic, leaders)) - before;
+      const stored = (await countAllRecords(topic, leaders)) - before;
       assert.equal(stored, sentBatches * batchSizes[index]!, "all records are in the log");
       costs.set(`produce, TLS, ${title}`, cost);
     }
@@ -167,12 +164,7 @@ class FetchedNode {
     const topic = `fetched${this.#createdTopics++}`;
     await createTopics(this.#broker.setup.bootstrap, [{ name: topic, partitions }]);
     const leaders = await findLeaders(this.#listeners["plain text"], topic);
-    for (const leader of leaders) await waitForLeader(leader.listener.address, topic, leader.partitions);
+    await waitForLeaders(topic, leaders);
     return { topic, leaders };
   }
-}
-
-async function countRecords(topic: string, leaders: readonly Leader[]): Promise<number> {
-  const counts = leaders.map(({ listener, partitions }) => countPartitionRecords(listener.address, topic, partitions));
-  return sumOf(await Promise.all(counts), (count) => count);
 }

@@ -1,9 +1,11 @@
 /** Finds the broker of each partition, because a node with several cores has several. */
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
+import { listOffsetsRequest } from "@samsa/protocol/messages/list-offsets-request";
+import { listOffsetsResponse } from "@samsa/protocol/messages/list-offsets-response";
 import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
 import { type MetadataResponse, metadataResponse } from "@samsa/protocol/messages/metadata-response";
-import { countPartitionRecords, type Listener } from "../raw-load.ts";
+import type { Listener } from "../raw-load.ts";
 import { ReadingConnection } from "./reading-connection.ts";
 
 export interface Leader {
@@ -12,6 +14,9 @@ export interface Leader {
 }
 
 const metadataVersion = 8;
+const listOffsetsVersion = 5;
+/** The special timestamp for the log end offset. */
+const latest = -1;
 const waitMsMax = 120_000;
 
 /** The leaders have the same kind of listener as `bootstrap`. */
@@ -32,9 +37,26 @@ export function findLeaders(bootstrap: Listener, topic: string): Promise<Leader[
   });
 }
 
+export async function countAllRecords(topic: string, leaders: readonly Leader[]): Promise<number> {
+  return (await countRecords(topic, leaders)).reduce((sum, count) => sum + count);
+}
+
 /** A broker opens its partitions some time after the metadata names it. */
-export async function waitForLeader(address: string, topic: string, partitions: readonly number[]): Promise<void> {
-  await retry(() => countPartitionRecords(address, topic, partitions));
+export async function waitForLeaders(topic: string, leaders: readonly Leader[]): Promise<void> {
+  await retry(() => countRecords(topic, leaders));
+}
+
+/** Resolves with the sum of each leader's end offsets. Rejects unless the brokers lead their partitions. */
+export function countRecords(name: string, leaders: readonly Leader[]): Promise<number[]> {
+  const countAt = async ({ listener, partitions }: Leader): Promise<number> => {
+    using connection = await ReadingConnection.open(listener, Buffer.allocUnsafe(64 * 1024));
+    const items = partitions.map((partitionIndex) => ({ partitionIndex, timestamp: latest }));
+    const request = { replicaId: -1, topics: [{ name, partitions: items }] };
+    const { topics } = await connection.request(listOffsetsRequest, listOffsetsResponse, listOffsetsVersion, request);
+    for (const { errorCode } of topics[0]!.partitions) assert.equal(errorCode, 0, name);
+    return topics[0]!.partitions.reduce((sum, { offset }) => sum + Number(offset), 0);
+  };
+  return Promise.all(leaders.map(countAt));
 }
 
 async function readMetadata(listener: Listener, name: string): Promise<MetadataResponse> {

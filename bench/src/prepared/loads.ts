@@ -1,20 +1,19 @@
 /** Sends prepared requests with `clients/replay`, which leaves the cores to the brokers. */
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
+import { globSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { run } from "@samsa/interop-tests/processes";
 import { recordBatch } from "@samsa/protocol/records";
-import { countPartitionRecords, produceFrame } from "../raw-load.ts";
+import { countRecords, type Leader } from "../peers/leaders.ts";
+import { produceFrame } from "../raw-load.ts";
 
-/** By the address of their leader. */
-export type PartitionsByLeader = ReadonlyMap<string, readonly number[]>;
+export interface Transfer {
+  readonly records: number;
+  readonly seconds: number;
+}
 
-export type Load = (
-  topic: string,
-  leaders: PartitionsByLeader,
-  durationMs: number,
-) => Promise<{ records: number; seconds: number }>;
+export type Load = (topic: string, leaders: readonly Leader[], durationMs: number) => Promise<Transfer>;
 
 /** Each has a connection to every broker. */
 const producers = 4;
@@ -27,36 +26,61 @@ let replayProgram: Promise<string> | undefined;
 
 async function buildReplayProgram(): Promise<string> {
   const program = join(tmpdir(), "replay");
-  await run("go", ["build", "-o", program, join(import.meta.dirname, "../../clients/replay/main.go")]);
+  await run("go", ["build", "-o", program, ...globSync(join(import.meta.dirname, "../../clients/replay/*.go"))]);
   return program;
+}
+
+/** `plan` has the fields of the program's type `plan`. */
+async function replay(
+  leaders: readonly Leader[],
+  durationMs: number,
+  plan: object,
+): Promise<{ requests: number[]; readRecords: number; seconds: number }> {
+  replayProgram ??= buildReplayProgram();
+  const whole = { ...plan, milliseconds: Math.round(durationMs), authority: leaders[0]!.listener.authority };
+  const { stdout } = await run(await replayProgram, [JSON.stringify(whole)], { timeoutMs: durationMs + lateMsMax });
+  return JSON.parse(stdout.toString());
 }
 
 /**
  * All batches must have the same number of records. `batchesPerTurn`: how many a producer has ready at a time. They are
- * divided among the leaders, so with more brokers the requests are smaller.
+ * divided among the leaders, so with more brokers the requests are smaller. With consumers the topic must be empty, and
+ * the load ends when each consumer has all records.
  */
-export function preparedLoad(batches: readonly Buffer[], batchesPerTurn = 25): Load {
+export function preparedLoad(batches: readonly Buffer[], { batchesPerTurn = 25, consumers = 0 } = {}): Load {
   const batchRecords = recordBatch.recordCount(batches[0]!, 0);
   return async (topic, leaders, durationMs) => {
-    replayProgram ??= buildReplayProgram();
-    const program = await replayProgram;
     const fitting = Math.floor(requestBytesMax / batches[0]!.length);
-    const perRequest = Math.min(Math.ceil(batchesPerTurn / leaders.size), fitting);
-    const brokers = Array.from(leaders, ([address, partitions], index) => {
-      const file = join(tmpdir(), `frames-${index}`);
-      writeFileSync(file, Buffer.concat(framesOf(topic, partitions, batches, perRequest)));
-      return `${address}=${file}`;
+    const perRequest = Math.min(Math.ceil(batchesPerTurn / leaders.length), fitting);
+    const brokers = leaders.map(({ listener: { address }, partitions }, index) => {
+      const frames = join(tmpdir(), `frames-${index}`);
+      writeFileSync(frames, Buffer.concat(framesOf(topic, partitions, batches, perRequest)));
+      return { address, frames, partitions };
     });
-    const countRecords = () =>
-      Promise.all(Array.from(leaders, ([address, led]) => countPartitionRecords(address, topic, led)));
-    const before = await countRecords();
-    const args = [Math.round(durationMs), producers, requestsInFlight, ...brokers].map(String);
-    const { stdout } = await run(program, args, { timeoutMs: durationMs + lateMsMax });
-    const { requests, seconds }: { requests: number[]; seconds: number } = JSON.parse(stdout.toString());
-    const sent = requests.map((count) => count * perRequest * batchRecords);
-    const stored = (await countRecords()).map((count, index) => count - before[index]!);
+    const before = await countRecords(topic, leaders);
+    const requestRecords = perRequest * batchRecords;
+    const plan = { topic, brokers, producers, inFlight: requestsInFlight, consumers, requestRecords };
+    const { requests, readRecords, seconds } = await replay(leaders, durationMs, plan);
+    const sent = requests.map((count) => count * requestRecords);
+    const stored = (await countRecords(topic, leaders)).map((count, index) => count - before[index]!);
     assert.deepEqual(stored, sent, "all records are in the log");
-    return { records: sent.reduce((sum, count) => sum + count), seconds };
+    const records = sent.reduce((sum, count) => sum + count);
+    assert.equal(readRecords, consumers > 0 ? records : 0, "each consumer has read all records");
+    return { records, seconds };
+  };
+}
+
+/** Each consumer reads the whole topic again and again. The result has the records of one consumer. */
+export function backlogLoad(consumers: number): Load {
+  return async (topic, leaders, durationMs) => {
+    const backlogs = await countRecords(topic, leaders);
+    const brokers = leaders.map(({ listener: { address }, partitions }, index) => ({
+      address,
+      partitions,
+      backlog: backlogs[index],
+    }));
+    const { readRecords, seconds } = await replay(leaders, durationMs, { topic, brokers, consumers });
+    return { records: readRecords, seconds };
   };
 }
 

@@ -9,12 +9,13 @@ import { Kafka, silentLogger } from "@samsa/client";
 import { firstPortOfCluster } from "@samsa/env/free-ports";
 import { createTopics, deleteTopics } from "@samsa/interop-tests/admin";
 import { type Daemon, run, startDaemon } from "@samsa/interop-tests/processes";
-import { type BrokerKind, freePorts, removeSetup, setUpNode } from "@samsa/interop-tests/targets";
+import { type BrokerKind, removeSetup, setUpNode } from "@samsa/interop-tests/targets";
 import { type BrokerName, programOf } from "../broker-names.ts";
 import { Broker, withoutSyncs } from "../brokers.ts";
 import type { PageCacheBallast } from "../page-cache-ballast.ts";
-import type { Load, PartitionsByLeader } from "../prepared/loads.ts";
-import { fillLedPartitions } from "../raw-load.ts";
+import { findLeaders } from "../peers/leaders.ts";
+import type { Load } from "../prepared/loads.ts";
+import { fillLedPartitions, type Listener } from "../raw-load.ts";
 import type { MeasuredSecond } from "./latency.ts";
 import { tlsNodeProperties, writeCertificate } from "./tls.ts";
 
@@ -38,8 +39,6 @@ export class LoadedBroker implements AsyncDisposable {
   readonly tlsFlags: Readonly<Record<string, string>>;
   readonly metricsUrl: string;
   readonly #cores: number;
-  /** Of the same cluster, each a node of its own. */
-  readonly #others: Broker[] = [];
   readonly #topics: string[] = [];
   #createdTopics = 0;
 
@@ -87,36 +86,15 @@ export class LoadedBroker implements AsyncDisposable {
     return new LoadedBroker(broker, cores, tlsFlags, `http://127.0.0.1:${consolePort}/metrics`);
   }
 
-  /** Adds a broker of the same kind to the cluster. */
-  async withSecondBroker(): Promise<this> {
-    const listeners = `PLAINTEXT://127.0.0.1:${(await freePorts(1))[0]}`;
-    const settings = readFileSync(this.broker.setup.configFile, "utf8").trim().split("\n");
-    const properties = {
-      ...Object.fromEntries(settings.map((line) => line.split("=")).filter(([key]) => key !== "log.dirs")),
-      ...{ "node.id": "2", "process.roles": "broker", listeners, "advertised.listeners": listeners },
-    };
-    this.#others.push(new Broker(this.broker.kind, await setUpNode({ formatBy: "samsa", properties })));
-    await waitForBrokers(this.broker, 2);
-    return this;
-  }
-
-  get #brokers(): readonly Broker[] {
-    return [this.broker, ...this.#others];
+  get listeners(): Readonly<Record<"plain text" | "TLS", Listener>> {
+    const encrypted = { address: this.tlsFlags.bootstrap!, authority: readFileSync(this.tlsFlags.authority!, "utf8") };
+    return { "plain text": { address: this.broker.setup.bootstrap }, TLS: encrypted };
   }
 
   /** The number of partitions on the disk whose names begin with the prefix. */
   #countStored(prefix: string): number {
     const patterns = [`${prefix}*`, `cores/*/${prefix}*`];
-    return this.#brokers.flatMap(({ setup }) => globSync(patterns, { cwd: setup.logDirectory })).length;
-  }
-
-  async leadersOf(topic: string): Promise<PartitionsByLeader> {
-    await using kafka = new Kafka({ brokers: this.broker.setup.bootstrap });
-    const { brokers } = await kafka.admin().cluster.describe();
-    const [described] = await kafka.admin().topics.describe([topic]);
-    const ledBy = (id: number) =>
-      (described?.partitions ?? []).filter(({ leader }) => leader === id).map(({ partition }) => partition);
-    return new Map(brokers.map(({ id, host, port }) => [`${host}:${port}`, ledBy(id)]));
+    return globSync(patterns, { cwd: this.broker.setup.logDirectory }).length;
   }
 
   /** Resolves with the name when all partitions are on the disk. */
@@ -131,10 +109,13 @@ export class LoadedBroker implements AsyncDisposable {
 
   /** Resolves when the disk is idle, so that no phase pays for the one before it. */
   async removeTopics(): Promise<void> {
-    const { bootstrap, logDirectory } = this.broker.setup;
-    await deleteTopics(bootstrap, this.#topics.splice(0));
+    await deleteTopics(this.broker.setup.bootstrap, this.#topics.splice(0));
     await until(() => this.#countStored("load") === 0);
-    await run("sync", ["--file-system", logDirectory]);
+    await this.sync();
+  }
+
+  async sync(): Promise<void> {
+    await run("sync", ["--file-system", this.broker.setup.logDirectory]);
   }
 
   /** Sends the loads in turn to a new topic. Resolves with their million records a second and CPU-µs for a record. */
@@ -145,18 +126,14 @@ export class LoadedBroker implements AsyncDisposable {
   ): Promise<{ rate: number; cpu: number }[]> {
     const topic = await this.createTopic(fullSpeedPartitions.length);
     // The floor is a single broker, and serves no request for metadata.
-    const isSingle = this.#cores === 1 && this.#others.length === 0;
-    const leaders = isSingle
-      ? new Map([[this.broker.setup.bootstrap, fullSpeedPartitions]])
-      : await this.leadersOf(topic);
-    for (const [address, partitions] of leaders) await fillLedPartitions(address, topic, partitions);
-    const cpuSeconds = () => this.#brokers.reduce((sum, broker) => sum + broker.cpuSeconds(), 0);
+    const listener = { address: this.broker.setup.bootstrap };
+    const leaders =
+      this.#cores === 1 ? [{ listener, partitions: fullSpeedPartitions }] : await findLeaders(listener, topic);
+    for (const { listener, partitions } of leaders) await fillLedPartitions(listener.address, topic, partitions);
     ballast.fill();
     const figures = [];
     for (const load of loads) {
-      const before = cpuSeconds();
-      const sent = await load(topic, leaders, durationMs);
-      const cpu = cpuSeconds() - before;
+      const [sent, cpu] = await this.broker.cpuOf(() => load(topic, leaders, durationMs));
       figures.push({ rate: sent.records / sent.seconds / 1e6, cpu: (cpu * 1e6) / sent.records });
     }
     await ballast.fillDuring(this.removeTopics());
@@ -192,10 +169,8 @@ export class LoadedBroker implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const broker of this.#brokers.toReversed()) {
-      await broker.stop();
-      removeSetup(broker.setup);
-    }
+    await this.broker.stop();
+    removeSetup(this.broker.setup);
   }
 }
 
