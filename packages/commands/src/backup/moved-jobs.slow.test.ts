@@ -108,46 +108,29 @@ test("a standby keeps a job until it has the job's successor, so a forced promot
     await pair.until(() => values, ["job"]);
   }));
 
-for (const [move, failing] of [
-  ["dies", "mails.dead"],
-  ["is retried", "mails.scheduler"],
-] as const)
-  test(`a forced promotion finds a job with an id that ${move} while the standby gets nothing of ${failing}`, (t) =>
-    withPair(1, async (pair) => {
-      const mails = pair.from.queue("mails");
-      await mails.add("job", { id: "job" });
-      const die = async (): Promise<void> => {
-        await using worker = pair.from.queue("mails");
-        void worker.work(() => Promise.reject(new Error("The provider is down.")), { attempts: 1 });
-        await pair.until(async () => (await mails.get("job"))?.state, "dead");
-      };
-      if (move === "is retried") {
-        // The oldest job is too large to be written again, so the later ones get markers.
-        for (const id of ["large", "discarded"])
-          await pair.from
-            .producer()
-            .send("mails.dead", { value: `"${"x".repeat(100_000)}"`, headers: { "samsa.job.id": id } });
-        await mails.discard("discarded");
-        await die();
-      }
-      const stop = pair.follow();
-      await pair.standby.pause(3000);
-      const { append } = PartitionCopy.prototype;
-      t.mock.method(
-        PartitionCopy.prototype,
-        "append",
-        function (this: PartitionCopy, ...args: Parameters<typeof append>) {
-          return this.topic.name === failing ? Promise.reject(new StartError("No leader.")) : append.apply(this, args);
-        },
-      );
-      await (move === "dies" ? die() : mails.retry("job"));
-      await pair.standby.pause(5000);
-      await stop();
-      assert.equal((await pair.standby.samsa("standby", "promote", "--force")).code, 0);
-      const copy = pair.to.queue("mails");
-      if (move === "dies") assert.equal((await copy.get("job"))?.state, "waiting");
-      else assert.equal((await copy.deadJobs({ ids: ["job"] })).length, 1);
-    }));
+test("a forced promotion finds a job with an id that has died while the standby got no dead jobs", (t) =>
+  withPair(1, async (pair) => {
+    const mails = pair.from.queue("mails");
+    await mails.add("job", { id: "job" });
+    const stop = pair.follow();
+    await pair.standby.pause(3000);
+    const { append } = PartitionCopy.prototype;
+    t.mock.method(
+      PartitionCopy.prototype,
+      "append",
+      function (this: PartitionCopy, ...args: Parameters<typeof append>) {
+        return this.topic.name === "mails.dead"
+          ? Promise.reject(new StartError("No leader."))
+          : append.apply(this, args);
+      },
+    );
+    void mails.work(() => Promise.reject(new Error("The provider is down.")), { attempts: 1 });
+    await pair.until(async () => (await mails.get("job"))?.state, "dead");
+    await pair.standby.pause(5000);
+    await stop();
+    assert.equal((await pair.standby.samsa("standby", "promote", "--force")).code, 0);
+    assert.equal((await pair.to.queue("mails").get("job"))?.state, "waiting");
+  }));
 
 test("a standby deletes finished jobs without a warning, but not while a backup of the standby runs", () =>
   withPair(1, async (pair) => {

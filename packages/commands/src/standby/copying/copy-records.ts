@@ -1,12 +1,13 @@
 /**
  * Copies the records of a round, with one fetch at a time for each leader of the source.
  *
- * Invariants: a partition that fails does not stop the others; the memory does not depend on the backlog.
+ * Invariants: a partition that fails does not stop the others; the memory does not depend on the backlog. The standby has
+ * the end of a dead job only if it has the job's dead copy. For that, a scheduler's log has its end read before the other
+ * topics, and is copied after the topic of its dead jobs.
  */
 import { type Admin, KafkaError, type TopicPartition } from "@samsa/client";
 import { formatTopicPartition, type TopicInfo } from "@samsa/client/internals";
 import { type Link, problemOf } from "../link.ts";
-import { copyStages } from "./copy-stages.ts";
 import type { FollowedTopic, TopicStop } from "./copy-topics.ts";
 import { fetchBatches } from "./fetch-batches.ts";
 import { BrokenCopyError, type LogRange, PartitionCopy, type PartitionMemory } from "./partition-copy.ts";
@@ -26,6 +27,8 @@ const copyMsMax = 2000;
 /** Each comparison holds two batches. */
 const checksAtOnce = 32;
 
+const kindOf = ({ deadTopic }: FollowedTopic): "logs" | "others" => (deadTopic === undefined ? "others" : "logs");
+
 export class RecordCopier {
   readonly #link: Link;
   /** By the copy's topic id and the partition. */
@@ -39,15 +42,19 @@ export class RecordCopier {
     const problems: string[] = [];
     const partitions = await this.#readOffsets(topics, problems);
     const result: CopiedRecords = { partitions, problems, stopped: new Map(), bytes: 0 };
-    for (const stage of copyStages) {
-      const unfinished = findUnfinishedTopics(topics, partitions);
-      const due = partitions.filter(
-        ({ topic }) => topic.stage === stage && !topic.after.some((name) => unfinished.has(name)),
-      );
-      const byLeader = Map.groupBy(due, ({ source }) => source.leader);
-      await Promise.all(Array.from(byLeader, ([leader, led]) => this.#copyFrom(leader, led, result)));
-    }
+    const { others = [], logs = [] } = Object.groupBy(partitions, ({ topic }) => kindOf(topic));
+    await this.#copyAll(others, result);
+    const unfinished = findUnfinishedTopics(topics, partitions);
+    await this.#copyAll(
+      logs.filter(({ topic }) => !unfinished.has(topic.deadTopic as string)),
+      result,
+    );
     return result;
+  }
+
+  async #copyAll(partitions: readonly PartitionCopy[], result: CopiedRecords): Promise<void> {
+    const byLeader = Map.groupBy(partitions, ({ source }) => source.leader);
+    await Promise.all(Array.from(byLeader, ([leader, led]) => this.#copyFrom(leader, led, result)));
   }
 
   async #readOffsets(topics: readonly FollowedTopic[], problems: string[]): Promise<PartitionCopy[]> {
@@ -59,10 +66,10 @@ export class RecordCopier {
     // The standby comes first, because another follower may append to it.
     const copies = topics.flatMap(({ name }) => metadata.topics.get(name) ?? []);
     const owns = await readRanges(link.standbyAdmin, [copies], "standby");
-    const lastStageFirst = copyStages
-      .toReversed()
-      .map((stage) => topics.flatMap((topic) => (topic.stage === stage ? topic.source : [])));
-    const sources = await readRanges(link.sourceAdmin, lastStageFirst, "source");
+    const logsFirst = ["logs", "others"].map((kind) =>
+      topics.flatMap((topic) => (kindOf(topic) === kind ? topic.source : [])),
+    );
+    const sources = await readRanges(link.sourceAdmin, logsFirst, "source");
     const memories = new Map<string, PartitionMemory>();
     const partitions = topics.flatMap((topic) =>
       topic.source.partitions.flatMap(({ partition }) => {

@@ -5,7 +5,13 @@
  */
 
 import type { KafkaError } from "@samsa/client";
-import { findQueueNames, findQueueTopics, type TopicInfo } from "@samsa/client/internals";
+import {
+  deadTopicOf,
+  findQueueNames,
+  findQueueTopics,
+  schedulerTopicOf,
+  type TopicInfo,
+} from "@samsa/client/internals";
 import {
   configKeysOfScope,
   keyIndexKey,
@@ -27,9 +33,8 @@ import {
 import { isRefusal, type Link, problemOf } from "../link.ts";
 import { selectTopics } from "../selection.ts";
 import { withCurrentNames } from "../source-settings.ts";
-import { type CopyStage, findCopyStages } from "./copy-stages.ts";
 
-export interface FollowedTopic extends CopyStage {
+export interface FollowedTopic {
   readonly name: string;
   readonly source: TopicInfo;
   readonly copy: TopicMetadata;
@@ -38,6 +43,8 @@ export interface FollowedTopic extends CopyStage {
   readonly tombstoneMs: number;
   /** Whether workers or a streams application delete each record once they have written its successor. */
   readonly isPurged: boolean;
+  /** Only for the log of a queue's scheduler: the topic with the jobs that the log calls dead. */
+  readonly deadTopic: string | undefined;
 }
 
 export interface PromotedTopic {
@@ -101,7 +108,9 @@ export async function pairTopics(link: Link): Promise<PairedTopics> {
     stopped.set(name, { stopped: text, isStoppedForGood });
   const partitionCounts = new Map(Array.from(topics, ([name, { partitions }]) => [name, partitions.length]));
   const ofQueues = findQueueTopics(partitionCounts);
-  const stages = findCopyStages(findQueueNames(partitionCounts));
+  const deadTopics = new Map(
+    findQueueNames(partitionCounts).map((name) => [schedulerTopicOf(name), deadTopicOf(name)]),
+  );
   const selected = selectTopics(link, names, target);
   for (const name of selected) {
     const [source, copy, state] = [topics.get(name), copies.get(name), target.standbyTopics.get(name)];
@@ -123,9 +132,7 @@ export async function pairTopics(link: Link): Promise<PairedTopics> {
         state,
         tombstoneMs,
         isPurged,
-        stage: 0,
-        after: [],
-        ...stages.get(name),
+        deadTopic: deadTopics.get(name),
       });
     }
   }

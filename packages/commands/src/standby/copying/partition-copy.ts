@@ -143,8 +143,8 @@ export class PartitionCopy {
     let size = 0;
     let epoch = -1;
     for (const batch of iterateStoredBatches(bytes)) {
-      // The successors of later records may lie beyond the round's ends.
-      if (this.topic.stage > 0 && next >= this.source.end) break;
+      // A later record may end a job whose dead copy lies beyond the round's ends.
+      if (this.topic.deadTopic !== undefined && next >= this.source.end) break;
       if (!batch.isLegacy) {
         const baseOffset = recordBatch.baseOffset(batch.bytes, 0);
         if (baseOffset < this.end) throw this.#diverged(`it has other records at offset ${baseOffset}`);
