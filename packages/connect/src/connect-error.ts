@@ -22,6 +22,9 @@ export function messageWithCauses(error: unknown, depth = 0): string {
   // Errors of other realms and of some libraries do not pass `Error.isError`.
   const { message, cause, code } = (error ?? {}) as Partial<NodeJS.ErrnoException>;
   const own = typeof message === "string" && message !== "" ? message : textOf(error, code);
+  // The driver for PostgreSQL only says "write CONNECT_TIMEOUT host:port".
+  if (code === "CONNECT_TIMEOUT")
+    return own.replace(/^write CONNECT_TIMEOUT (.+)/, "The database at $1 does not respond.");
   if (cause === undefined || cause === null || depth === causesMax) return own;
   const why = messageWithCauses(cause, depth + 1);
   return own.includes(why) ? own : `${own}: ${why}`;

@@ -38,7 +38,7 @@ export async function validateConfiguration(
   const timer = setup.kafka.cluster.world.clock.setTimer(validationTimeoutMs, () => late.abort());
   const own = { ...setup, configuration, connectorName: name, signal: late.signal };
   try {
-    const timeoutError = `The connector has not checked its settings within ${validationTimeoutMs / 1000} s.`;
+    const timeoutError = `The connector has not checked its settings within ${validationTimeoutMs / 1000} s. The system that it connects to may not respond.`;
     const found = await raceWithAbort(late.signal, check(createConnectorContext(own)), timeoutError);
     const isStored = ({ setting, entry }: SettingError & Partial<EntryError>): boolean =>
       entry !== undefined && splitCommaList(stored?.[setting] ?? "").includes(entry);
