@@ -46,6 +46,8 @@ export interface ConsoleUnderTest {
   readonly browser: Browser;
   /** Opens a path, such as `/topics`. */
   openPage(path: string, options?: PageOptions): Promise<Page>;
+  /** Stops the broker, with the console if it serves that, and starts it again afterwards. */
+  whileBrokerIsDown(action: () => Promise<unknown>): Promise<void>;
 }
 
 /** Everything is closed after the tests of the file. */
@@ -63,7 +65,8 @@ export async function openConsole({
   const { bootstrap } = setup;
   // By default a Samsa node serves the page itself.
   const isOfNode = brokerUnderTest === "samsa" && options.length === 0;
-  const broker = await startBroker(brokerUnderTest, setup, isOfNode ? { "samsa.console.port": String(port) } : {});
+  const start = () => startBroker(brokerUnderTest, setup, isOfNode ? { "samsa.console.port": String(port) } : {});
+  let broker = await start();
   open.defer(() => broker.stop());
   if (!isOfNode) {
     const signIn = login === undefined ? [] : ["--sign-in"];
@@ -98,6 +101,14 @@ export async function openConsole({
     // The page reports missing permissions itself.
     openPage: (path, contextOptions) =>
       openCheckedPage(browser, address + path, errors, { expectsRefusals: login !== undefined, ...contextOptions }),
+    async whileBrokerIsDown(action) {
+      await broker.stop();
+      try {
+        await action();
+      } finally {
+        broker = await start();
+      }
+    },
   };
 }
 

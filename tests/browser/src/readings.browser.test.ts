@@ -1,11 +1,11 @@
-/** Old is not current: each page while its responses are slow or fail, and a topic that is emptied or created again. */
+/** Old is not current: each page while its responses are slow or fail, a topic that is created again, and a restart. */
 import assert from "node:assert/strict";
 import { before, test } from "node:test";
 import { checkAccessibility } from "./check-access.ts";
 import { openConsole } from "./console-under-test.ts";
-import { allowFailedRequests, createSubjects, everyPage } from "./every-page.ts";
+import { allowFailedRequests, createSubjects, everyPage, navigate, openTab, waitForText } from "./every-page.ts";
 
-const { address, kafka, openPage } = await openConsole({
+const { address, kafka, openPage, whileBrokerIsDown } = await openConsole({
   properties: {
     "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
     "super.users": "User:ANONYMOUS;User:root",
@@ -108,4 +108,34 @@ test("the check of permissions gives the broker's answer, and never the previous
   await decision.getByText(/^No: bob may not read/).waitFor();
   assert.doesNotMatch(await decision.innerText(), /localhost, bob may|super/);
   await page.close();
+});
+
+test("searches and pages that begin while the node is down go on once it is back, and Enter searches again", async () => {
+  await admin.topics.create([{ name: "notes", partitions: 1 }]);
+  const producer = kafka.producer();
+  await Promise.all(Array.from({ length: 600 }, (_, total) => producer.send("notes", { value: `{"total":${total}}` })));
+  const errors: Error[] = [];
+  const fresh = allowFailedRequests(await openPage("/topics/notes", { reducedMotion: "reduce" }));
+  const paused = await openTab(fresh, "/topics/notes?find=total", errors);
+  const unloaded = await openTab(fresh, "/none", errors);
+  await waitForText(fresh, /total/);
+  await waitForText(paused, /500 found/);
+  await waitForText(unloaded, /Page not found/);
+  await whileBrokerIsDown(async () => {
+    await fresh.getByRole("searchbox").fill("total > 598");
+    await fresh.keyboard.press("Enter");
+    await paused.getByRole("button", { name: "Continue" }).click();
+    await navigate(unloaded, "/queues");
+    await waitForText(fresh, /Nothing has been searched yet/, /found/);
+    await waitForText(paused, /100 are left.*does not respond/);
+    await waitForText(unloaded, /does not respond/);
+  });
+  await waitForText(fresh, /1 found in 600 records/, /does not respond/);
+  await waitForText(paused, /600 found in 600 records/, /does not respond/);
+  await waitForText(unloaded, /There is no queue yet/, /does not respond/);
+  await producer.send("notes", { value: '{"total":600}' });
+  await fresh.getByRole("searchbox").press("Enter");
+  await waitForText(fresh, /2 found in 601 records/, /not searched/);
+  assert.deepEqual(errors, []);
+  await fresh.context().close();
 });

@@ -1,9 +1,11 @@
 /** Two users sign in to the page, and each can only see and do what the cluster's ACLs allow. */
+
 import assert from "node:assert/strict";
 import { before, test } from "node:test";
 import type { Page } from "playwright-core";
 import { checkAccessibility, tabTo } from "./check-access.ts";
 import { openConsole } from "./console-under-test.ts";
+import { allowFailedRequests, waitForText } from "./every-page.ts";
 
 const passwords = { admin: "admin-secret", anna: "anna-secret", ben: "ben-secret" };
 const users = Object.entries(passwords).map(([name, password]) => `user_${name}="${password}"`);
@@ -100,4 +102,30 @@ test("the console names the missing permission when a change is denied", async (
   await page.getByText("samsa acls add --allow User:anna --operation Delete --topic orders").waitFor();
   await checkAccessibility(page);
   await page.close();
+});
+
+test("when a sign-in ends, each open page asks for it, and then shows its view with the next user's data", async () => {
+  const first = await openPage("/");
+  await signIn(first, "admin", passwords.admin);
+  await first.getByRole("button", { name: "Sign out" }).waitFor();
+  const storageState = await first.context().storageState();
+  // The first one sends requests, the second one has a feed, and the third one reads nothing.
+  const [list, records, form] = (await Promise.all(
+    ["/topics", "/topics/salaries", "/schemas/add"].map(async (path) =>
+      allowFailedRequests(await openPage(path, { storageState })),
+    ),
+  )) as [Page, Page, Page];
+  await waitForText(list, /salaries/);
+  await waitForText(records, /No records yet/);
+  await waitForText(form, /Register a schema/);
+  await first.getByRole("button", { name: "Sign out" }).click();
+  await waitForText(records, /sign-in has ended|Sign in/, /proxy/, "body");
+  for (const page of [list, records, form]) await page.getByRole("heading", { name: "Sign in" }).waitFor();
+  await signIn(list, "anna", passwords.anna);
+  await waitForText(list, /orders/);
+  assert.doesNotMatch(await list.locator("body").innerText(), /salaries|admin/);
+  await signIn(records, "admin", passwords.admin);
+  await kafka.producer().send("salaries", { value: "a raise" });
+  await waitForText(records, /a raise/, /Outdated/);
+  await Promise.all([first, list, records, form].map((page) => page.close()));
 });

@@ -58,6 +58,7 @@ const otherNeeds: Readonly<Record<string, Suite["needs"]>> = {
   "database-tasks": ["postgres-server"],
   "downloaded-files": ["kafka"],
   groups: ["kafka"],
+  recovery: ["postgres-server"],
   "remote-storage": ["kafka", "tiered-plug-in"],
   shop: ["postgres-server", "redis", "nginx"],
   statuses: ["postgres-server"],
