@@ -39,7 +39,7 @@ export async function rewriteSink(service: ConnectRestClient, name: string): Pro
 
 export function describeRewrite(sink: string, view: ViewRewrite): string {
   if ("refusal" in view)
-    return `The sink ${sink} cannot remove the rows that ${view.topic} lacks, because ${view.refusal}. Correct its target yourself. For example, run samsa connect stop ${sink}, empty the target, and run samsa connect offsets ${sink} --reset and samsa connect resume ${sink}.`;
+    return `The sink ${sink} cannot remove the rows that ${view.topic} lacks, because ${view.refusal}. Correct its target yourself. If the target has no other data, you can run samsa connect stop ${sink}, empty the target, and run samsa connect offsets ${sink} --reset and samsa connect resume ${sink}.`;
   const removal = `Removed ${formatCount(view.removed, "row", "en")} that the view lacks, and saved a copy in the topic ${removedRowsTopic}.`;
   return `The sink ${sink} writes ${view.topic} again.${view.removed === 0 ? "" : ` ${removal}`}`;
 }

@@ -72,7 +72,7 @@ interface CopyPlan {
 const defaultTimeoutMs = 600_000;
 const laterSteps = [
   "start the node, and resume its connectors. They use the databases of production, so the earlier machine must be off",
-  "write the views into their sinks again. Rows that a view lacks are saved in a topic, and removed from its sinks",
+  "write the views into their sinks again. Rows that a view lacks, also those of other programs, are saved in a topic and removed from its sinks",
   "wait until the tables, the views and the sinks are current",
   "continue the hourly backups",
 ];

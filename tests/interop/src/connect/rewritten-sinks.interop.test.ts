@@ -187,3 +187,46 @@ test("a routed topic is rewritten, and nothing is removed where the rows of the 
   assert.match(await rewrite("shared"), /^1 .*has written to the same target/);
   for (const table of ["archive", "history", "shared"]) await eventuallyEquals(() => lostIn(table), ["1"]);
 });
+
+test("a rewrite is refused if a deletion would lose the target's own columns or the rows that refer to it", async () => {
+  const inCopy = (statements: string) => inPostgres("copy", statements);
+  const add = async (name: string, settings: object = {}): Promise<void> => {
+    await inCopy(`CREATE TABLE ${name} (city text PRIMARY KEY, n int, note text)`);
+    const config = { ...targets.postgresql?.config, topics: "totals", "table.name.format": name, ...settings };
+    await connector("PUT", `${name}/config`, config);
+    await wait(name);
+  };
+  await add("noted");
+  await add("parents");
+  await add("replicas", { "session.replication.role": "replica" });
+  const addChildren = (name: string) =>
+    inCopy(
+      `INSERT INTO ${name} VALUES ('mine'); CREATE TABLE of_${name} (city text REFERENCES ${name} ON DELETE CASCADE);
+       INSERT INTO of_${name} SELECT city FROM ${name}`,
+    );
+  await inCopy("UPDATE noted SET note = 'mine'");
+  await addChildren("parents");
+  await addChildren("replicas");
+  assert.match(await rewrite("parents"), /^1 .*would delete rows of public.parents, to which of_parents refers/);
+  assert.match(await rewrite("replicas"), /^0 .*Removed 1 row/);
+  assert.deepEqual(await inCopy("SELECT count(*) FROM of_parents UNION ALL SELECT count(*) FROM of_replicas"), [
+    "3",
+    "3",
+  ]);
+  // Nothing is deleted that has a note or a child.
+  await inCopy("DELETE FROM parents WHERE city = 'mine'");
+  for (const name of ["noted", "parents"]) assert.match(await rewrite(name), /^0 /);
+
+  // The topic has a deletion of this row, which now returns.
+  await inPostgres("shop", "INSERT INTO orders VALUES (4, 'gone', 'c')");
+  for (const name of ["noted", "parents"]) await wait(name);
+  await inCopy("UPDATE noted SET note = 'mine'; INSERT INTO of_parents VALUES ('gone')");
+  assert.match(await rewrite("noted"), /^1 .*lose values of the column note of public.noted/);
+  assert.match(await rewrite("parents"), /^1 .*to which of_parents refers/);
+  for (const name of ["noted", "parents"]) await wait(name);
+  assert.deepEqual(await inCopy("SELECT count(note) FROM noted UNION ALL SELECT count(*) FROM of_parents"), ["3", "3"]);
+  await inCopy("UPDATE noted SET note = NULL WHERE city = 'gone'");
+  assert.match(await rewrite("noted"), /^0 /);
+  await wait("noted");
+  assert.deepEqual(await inCopy("SELECT count(note) FROM noted"), ["2"]);
+});

@@ -19,6 +19,16 @@ export interface RemovableRows<Row extends RemovableRow = RemovableRow> {
   stored(): AsyncIterable<readonly Row[]>;
   /** It is only called after `stored` has ended. */
   remove(rows: readonly Omit<Row, "json">[]): Promise<void>;
+  /** Rejects with RemovalRefused if a deletion of these rows would lose data that neither the view nor a saved row has. */
+  requireLossless?(deletions: RewriteDeletions): Promise<void>;
+}
+
+/** The rows that a rewrite deletes. */
+export interface RewriteDeletions {
+  /** The view has deleted them once, and has them again. The sink repeats that deletion, and nobody saves the row. */
+  readonly repeated: readonly string[];
+  /** Whether the target has a row that the view lacks. It reads the whole target. */
+  hasStale(): Promise<boolean>;
 }
 
 export interface RemovalSubject {

@@ -95,7 +95,8 @@ export const postgresqlSink = rowSink(
         async openRemovable(view) {
           const table = targetTableNameOf(format, { topic: view.topic, source: undefined });
           requireOnlyWriter(await readTableWriters(sql, table), view);
-          return openRemovableTable(sql, table);
+          const isReplica = context.config["session.replication.role"].toLowerCase() === "replica";
+          return openRemovableTable(sql, table, { isReplica });
         },
         [Symbol.asyncDispose]: () => sql[Symbol.asyncDispose](),
       };

@@ -4,7 +4,8 @@
  *     read the view's keys ─▶ stop the sink ─▶ reset its offsets ─▶ save the other rows ─▶ remove them ─▶ resume
  *
  * Invariants: a row is saved before it is removed, because it can be another program's. The offsets are reset before a
- * row is removed, so the sink writes every row of the view again, however the rewrite ends.
+ * row is removed, so the sink writes every row of the view again, however the rewrite ends. The sink then also repeats
+ * the view's old deletions, so the offsets are only reset if no deletion loses other data.
  */
 import { KafkaError } from "@samsa/client";
 import { isProgressTopicOf } from "@samsa/client/internals";
@@ -144,6 +145,8 @@ export class Rewrites {
     await rows.read();
     await this.#control.setTarget(name, "STOPPED");
     try {
+      await rows.read();
+      await rows.requireLossless();
       await this.#resetOffsets(name, topic, signal);
       await rows.read();
       const stale = await this.#findAndSave(rows, { connector: name, target: nameOf(view.topic) });

@@ -83,6 +83,8 @@ export interface ViewAndTarget {
 export class ViewRows {
   readonly #sides: ViewAndTarget;
   readonly #names = new Set<string>();
+  /** The rows with a deletion in the topic. It stays empty for a target without `requireLossless`. */
+  readonly #deleted = new Set<string>();
   #position: TopicPosition = [];
 
   constructor(sides: ViewAndTarget) {
@@ -97,11 +99,23 @@ export class ViewRows {
       const changes: RowChange[] = [];
       for (const record of records) changes.push(await changeOf(record));
       for (const [at, name] of (await target.namesOf(changes)).entries())
-        if (changes[at]?.row === undefined) this.#names.delete(name);
-        else this.#names.add(name);
+        if (changes[at]?.row !== undefined) this.#names.add(name);
+        else {
+          this.#names.delete(name);
+          if (target.requireLossless !== undefined) this.#deleted.add(name);
+        }
       if (this.#names.size > rewrittenRowsMax) throw tooManyRows("the view has");
+      if (this.#deleted.size > rewrittenRowsMax) throw tooManyRows("the view has lately deleted");
     }
     this.#position = ends;
+  }
+
+  /** Rejects with RemovalRefused. The sink must be stopped, so that the target has no rows that `read` has not seen. */
+  async requireLossless(): Promise<void> {
+    await this.#sides.target.requireLossless?.({
+      repeated: [...this.#deleted.intersection(this.#names)],
+      hasStale: async () => (await this.findStale(async () => {})).length > 0,
+    });
   }
 
   /** Returns the rows of the target that the view lacks, after `save` has got them. */
