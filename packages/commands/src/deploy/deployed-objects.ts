@@ -9,7 +9,7 @@ import type { Terminal } from "../terminal/terminal.ts";
 import type { Description } from "./description.ts";
 
 export interface DeployedObject {
-  readonly kind: "table" | "view" | "sink";
+  readonly kind: "table" | "stream" | "view" | "sink";
   /** As the SQL server knows it. */
   readonly name: string;
   /** Of a view from `listAllObjects`. */
@@ -36,12 +36,17 @@ export async function dropSink(sql: SqlRestClient, name: string): Promise<void> 
 export async function listDescribedObjects(sql: SqlRestClient, description: Description): Promise<DeployedObject[]> {
   const { name: application, statements, sinks } = description;
   const views = statements.flatMap((each) => (each.type === "create view" ? each.name.name : []));
+  // The source may not get the changes of the table behind a stream.
+  const streams = statements.flatMap((each) =>
+    each.type === "create source" && each.kind === "STREAM" ? each.name.name : [],
+  );
   const { tables = [] } = await execute<SourcesEntity>(sql, "SHOW TABLES;");
   const stored = tables.filter(
     ({ name, topic, stored }) => stored && topic.startsWith(`${application}.`) && !views.includes(name),
   );
   return [
     ...stored.map(({ name }) => ({ kind: "table", name }) as const),
+    ...streams.map((name) => ({ kind: "stream", name }) as const),
     ...views.map((name) => ({ kind: "view", name }) as const),
     ...sinks.map((name) => ({ kind: "sink", name }) as const),
   ];

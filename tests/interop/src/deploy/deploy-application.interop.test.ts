@@ -179,13 +179,16 @@ test("a later deploy follows a migration, fails while a table or a sink is incom
   );
 });
 
-test("a later application is deployed although a table has no key, unless a sink needs that table", async () => {
+test("a later application is deployed although a table has no key, unless a stream or a sink needs that table", async () => {
   await inDatabase("postgres", "CREATE DATABASE blog OWNER app", "postgres");
   await inDatabase("blog", "CREATE TABLE posts (id int PRIMARY KEY); CREATE TABLE visits (page text)");
   keys.set("blog", await production.addApplication("blog"));
   const first = await deploy("blog", { "samsa.sql": descriptionOf("blog") });
   assert.match(first, /^0 .*blog is deployed: 1 table.*public.visits has no primary key/s);
   await inDatabase("blog", "DELETE FROM visits");
+  const stream = "CREATE STREAM visits WITH (KAFKA_TOPIC = 'blog.public.visits');";
+  const withStream = await deploy("blog", { "samsa.sql": descriptionOf("blog", stream) }, "--timeout", "15000");
+  assert.match(withStream, /^1 .*The stream visits is not complete.*REPLICA IDENTITY FULL/s);
   const sink = sinkOf("blog.public.visits").replace("shop.", "blog.").replace("'totals'", "'visits'");
   const withSink = await deploy("blog", { "samsa.sql": descriptionOf("blog", sink) }, "--timeout", "15000");
   assert.match(withSink, /^1 .*The sink blog.report is not complete.*REPLICA IDENTITY FULL/s);
