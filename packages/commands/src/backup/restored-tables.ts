@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kafka } from "@samsa/client";
+import { readRanges } from "@samsa/client/internals";
 import { StartError } from "../calling/start-error.ts";
 import { findServerInCluster, sidecarServerKinds } from "../servers/find-server.ts";
 import { type IcebergTableStatus, TablesRestClient } from "../tables/tables-service.ts";
@@ -11,11 +12,11 @@ import type { CatchUpOptions } from "./catch-up.ts";
 
 const pollIntervalMs = 250;
 
-/** `derivedTopics`: those of views and of a database's tables. Rejects with `StartError` unless all tables are written. */
+/** `derivedTopics`: those of views and of a database's tables. Rejects with `StartError` unless all tables are current. */
 export async function continueIcebergTables(
   kafka: Kafka,
   derivedTopics: ReadonlySet<string>,
-  { commandConfig, startMsMax, terminal }: CatchUpOptions,
+  { commandConfig, startMsMax, timeoutMs, terminal }: CatchUpOptions,
 ): Promise<void> {
   const admin = kafka.admin();
   const resources = (await admin.topics.list()).map(({ name }) => ({ type: "topic", name }) as const);
@@ -38,6 +39,8 @@ export async function continueIcebergTables(
       table = await waitForTable(catalog, name, startMsMax);
     }
     if (table.isRefused) faults.push(`The Iceberg table ${table.name} is not written. ${table.problem}`);
+    else if (!(await waitForRecords(kafka, catalog, table, timeoutMs)))
+      faults.push(`The Iceberg table ${table.name} has not caught up with its topic. See samsa tables.`);
   }
   if (faults.length > 0) throw new StartError(faults.join("\n"));
 }
@@ -50,4 +53,19 @@ async function waitForTable(catalog: TablesRestClient, topic: string, waitMsMax:
     if (performance.now() > endMs)
       throw new StartError(`The Iceberg table of ${topic} is not written. ${table?.problem ?? "See samsa tables."}`);
   }
+}
+
+/** Resolves with whether the table has got all records that its topic had at the call. A rebuilt table begins empty. */
+async function waitForRecords(
+  kafka: Kafka,
+  catalog: TablesRestClient,
+  { name, topic }: IcebergTableStatus,
+  timeoutMs: number,
+): Promise<boolean> {
+  const ranges = await readRanges(kafka.admin(), topic, { isolation: "read_committed" });
+  for (const endMs = performance.now() + timeoutMs; performance.now() < endMs; await sleep(pollIntervalMs)) {
+    const offsets = await catalog.commit(name);
+    if (ranges.every(({ partition, start, end }) => (offsets.get(partition) ?? start) >= end)) return true;
+  }
+  return false;
 }

@@ -80,9 +80,15 @@ export class TablesRestClient {
     return this.#request("POST", `/samsa/topics/${encodeURIComponent(topic)}/rebuild${upgrade ? "?upgrade=true" : ""}`);
   }
 
+  /** Makes the table commit what its topic has, for a few seconds at most. Returns the next offset of each partition. */
+  async commit(name: string): Promise<ReadonlyMap<number, number>> {
+    const path = `/samsa/tables/${encodeURIComponent(name)}/comparison/state`;
+    return new Map((await this.#request<{ offsets: [number, number][] }>("POST", path, {})).offsets);
+  }
+
   /** Rejects with `StartError`. */
-  async #request<Result>(method: string, path: string): Promise<Result> {
-    const request = { method, responseMsMax };
+  async #request<Result>(method: string, path: string, content?: object): Promise<Result> {
+    const request = { method, responseMsMax, ...(content && { body: JSON.stringify(content) }) };
     const { status, body } = await sendServerRequest(new URL(path, this.#url), this.#access, request).catch(
       (error: NodeJS.ErrnoException) => {
         throw new CatalogUnreachableError(

@@ -1,7 +1,7 @@
 /** `samsa restore-machine`: an application in production loses its data, or its whole machine, while its database goes on. */
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -201,6 +201,15 @@ test("a restore beside the earlier machine pauses its source, and continues when
   await assertEqualsDatabase();
 });
 
+/** As a reader without the catalog sees the table. */
+function countIcebergRows(table: string): number {
+  const versionOf = (path: string): number => Number(/v(\d+)\.metadata\.json$/.exec(path)?.[1]);
+  const versions = globSync(join(folder, `lake/**/*${table}/metadata/v*.metadata.json`));
+  const [latest = ""] = versions.sort((one, other) => versionOf(other) - versionOf(one));
+  const summary = JSON.parse(readFileSync(latest, "utf8")).snapshots?.at(-1)?.summary ?? {};
+  return Number(summary["total-records"] ?? 0) - Number(summary["total-position-deletes"] ?? 0);
+}
+
 test("Iceberg tables are filled again, and a sink that cannot be corrected fails the restore until the user has", async () => {
   await node?.end("SIGTERM");
   const [tablesPort, hookPort] = await freePorts(2);
@@ -230,6 +239,8 @@ test("Iceberg tables are filled again, and a sink that cannot be corrected fails
     /hook cannot remove the rows that shop.totals lacks, because it does not keep.*--corrected hook/,
   );
   assert.match(output, /The Iceberg table shop.public.orders is not written\..*--table-name/);
+  // The node has stopped with the command, so the table was filled by then.
+  assert.equal(countIcebergRows("totals"), (await inSinkOfView()).length);
   await startNode();
   await succeeds("topics", "alter", "shop.public.orders", "--table", "--table-name", "later_orders");
   assert.match(await restore(), /^1 .*hook can have rows of public.orders that were deleted/s);
