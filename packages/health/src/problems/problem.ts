@@ -63,5 +63,5 @@ export const absentSourceProblem = (connector: string): Problem =>
   createProblem(
     "source-silent",
     connector,
-    `The connector ${connector} was deleted, or has no progress topic any more.`,
+    `The connector ${connector} was deleted, or its progress topic is not available.`,
   );
