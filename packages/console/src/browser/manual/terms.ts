@@ -49,8 +49,16 @@ export function identifiersOf(text: string): string[] {
   return text.match(/(?<![\w.-])(?:--[a-z][\w-]*|[a-z][a-z\d]*(?:[._][a-z\d]+)+)/gi) ?? [];
 }
 
+/** The manual repeats each of its words many times, and finding a stem is the slowest part of indexing it. */
+const knownTerms = new Map<string, string | null>();
+
 /** Returns null for a word that says nothing about the subject. */
 export function termOf(word: string): string | null {
+  if (!knownTerms.has(word)) knownTerms.set(word, findTerm(word));
+  return knownTerms.get(word) ?? null;
+}
+
+function findTerm(word: string): string | null {
   const lower = word.toLowerCase();
   if (lower.length === 1 || stopWords.has(lower)) return null;
   if (/[._-]/.test(lower)) return lower;
