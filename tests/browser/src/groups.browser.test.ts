@@ -124,7 +124,11 @@ test("the console refuses an offset reset if the group has committed offsets sin
   await kafka.admin().groups.alterOffsets("late", [...offsetsAt(10), { topic: "orders", partition: 2, offset: 0 }]);
   const page = await openPage("/groups/late/reset?to=shift&value=-2", { expectsRefusals: true });
   await page.getByText("Reads 2 records again.").waitFor();
-  await kafka.admin().groups.alterOffsets("late", offsetsAt(30));
+  // The preview refreshes itself, so the commit has to come after the click.
+  await page.route("**/api/resetGroup", async (route) => {
+    await kafka.admin().groups.alterOffsets("late", offsetsAt(30));
+    await route.continue();
+  });
   await page.getByRole("button", { name: "Reset 2 partitions" }).click();
   await page.getByText(/since the preview|^Done/).waitFor();
   assert.deepEqual([await committedBy("late"), await page.getByText(/^Done/).count()], [30, 0]);
