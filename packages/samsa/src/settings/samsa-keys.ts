@@ -91,7 +91,8 @@ const numberKeys = [
     key: sendfileBytesMinKey,
     defaultValue: 64 * 1024,
     lowest: -1,
-    description: "From this size on, a partition's records in a fetch are sent from their file: with `sendfile`, or in steps over TLS. -1 disables it.",
+    description:
+      "From this size on, a partition's records in a fetch are sent from their file: with `sendfile`, or in steps over TLS. -1 disables it.",
   },
   {
     key: replicationFactorMaxKey,
