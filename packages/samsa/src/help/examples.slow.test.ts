@@ -168,8 +168,11 @@ test("the examples for one node succeed, and with --dry-run they change nothing"
   using _ = { [Symbol.dispose]: examplesEnded.resolve };
   nameCluster(node.bootstrapServers, "admin.properties");
   await populate(kafka);
-  const placeholders: Readonly<Record<string, () => Promise<string>>> = {
-    JOB_ID: () => addDeadJob(kafka),
+  const placeholders: Readonly<Record<string, (example: string) => Promise<string>>> = {
+    JOB_ID: (name) =>
+      name === "queues cancel"
+        ? kafka.queue("mails").add("a reminder", { id: "reminder-7", delayMs: 3_600_000 })
+        : addDeadJob(kafka),
     MEMBER_ID: async () => JSON.parse(await samsa("groups describe shipping --members --json"))[0].memberId,
     TOKEN_ID: async () => JSON.parse(await samsa("tokens --json"))[0].id,
   };
@@ -178,7 +181,7 @@ test("the examples for one node succeed, and with --dry-run they change nothing"
     await t.test(name, async () => {
       if (/^queues( redrive| empty)?$/.test(name)) await addDeadJob(kafka);
       if (name === "groups wait") await samsa("groups reset-offsets billing --all-topics --to-latest --execute");
-      const args = await Promise.all(words.map((word) => placeholders[word]?.() ?? word));
+      const args = await Promise.all(words.map((word) => placeholders[word]?.(name) ?? word));
       if (takesOption(command, "--dry-run")) {
         const state = await stateOf(args);
         await samsa([...args.filter((word) => word !== "--execute"), "--dry-run"]);
