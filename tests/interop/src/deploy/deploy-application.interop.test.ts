@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { parseEnv } from "node:util";
-import { applicationOptions, Kafka } from "@samsa/client";
+import { addToOutbox, applicationOptions, Kafka } from "@samsa/client";
 import { connectSql } from "@samsa/sql/live";
 import { eventuallyEquals } from "../connect/conditions.ts";
 import { PostgresServer } from "../connect/postgres-server.ts";
@@ -93,6 +93,16 @@ test("a description is deployed, a second deploy changes nothing, and the applic
   const recurring = { often: { cron: "* * * * * *", value: "report" } };
   void mails.work(({ value }) => void sent.add(JSON.stringify(value)), { recurring });
   await eventuallyEquals(() => [...sent].sort(), ['"report"', '{"order":2}'], 60_000);
+
+  const sql = postgres.connect("shop", "app");
+  const committing = sql.begin(async (tx) => {
+    await addToOutbox(tx, { queue: "shop.mails", value: "reminder", id: "reminder-2", delayMs: 3_600_000 });
+    await addToOutbox(tx, { queue: "shop.mails", cancel: "reminder-2" });
+    await addToOutbox(tx, { queue: "shop.mails", value: "receipt", id: "receipt-2", group: "acme", priority: 1 });
+  });
+  await committing.finally(() => sql.end());
+  const states = () => Promise.all(["reminder-2", "receipt-2"].map(async (id) => (await mails.get(id))?.state));
+  await eventuallyEquals(states, ["cancelled", "completed"], 60_000);
 });
 
 if (isSecured) {
