@@ -396,7 +396,8 @@ export const problemKinds = {
     severity: "warning",
     ends: "cause",
     text: "A queue is paused, but some of its workers do not read the pause, and still start jobs.",
-    remedy: "Upgrade workers of 0.13, and allow all workers to read the topic NAME.scheduler.",
+    remedy:
+      "Upgrade workers of 0.13, and allow all workers to read the topic NAME.scheduler. A worker that was killed or is stopping can count too, until it has left its group.",
   },
   "jobs-expiring": {
     severity: "warning",

@@ -44,6 +44,6 @@ export async function awaitPausedWorkers(kafka: Kafka, queue: string, deadline: 
 
 function ignoredPauseError(queue: string, workers: number): KafkaError {
   const who = workers === 1 ? "1 worker does" : `${workers} workers do`;
-  const message = `${queue} is paused, but ${who} not read the pause, and may start further jobs. Upgrade workers of 0.13, and allow all workers to read the topic ${schedulerTopicOf(queue)}`;
+  const message = `${queue} is paused, but ${who} not read the pause, and may start further jobs. Upgrade workers of 0.13, and allow all workers to read the topic ${schedulerTopicOf(queue)}. A worker that was killed or is stopping can look the same, but starts no job`;
   return new KafkaError("TIMED_OUT", message, { retriable: false });
 }
