@@ -1,4 +1,5 @@
 /** Reads the state of queues from their topics and groups. It creates nothing. */
+import { permittedTopics } from "../admin/access/permission-checks.ts";
 import type { Admin } from "../admin/admin.ts";
 import { describeGroupOf, findSlowestGroups } from "../admin/groups/slowest-groups.ts";
 import { successful } from "../admin/requests/requests.ts";
@@ -73,8 +74,11 @@ export async function readQueueCounts(kafka: Kafka, name: string, admin: Admin =
 /**
  * The markers and aborted jobs of transactions have offsets too, so one job of a transaction would count as two. Only the
  * records tell them apart, so a short range is read. Without READ, or in a long backlog, the offsets count.
+ * All ranges belong to one topic.
  */
 async function countJobs(kafka: Kafka, ranges: readonly UnfinishedRange[]): Promise<number> {
+  // The broker would log each fetch that it denies.
+  let readable: Promise<ReadonlySet<string>> | undefined;
   const counting = ranges.map(async ({ topic, partition, start, end, count }) => {
     if (count === 0 || end - start > exactOffsetsMax) return count;
     const options = {
@@ -83,6 +87,8 @@ async function countJobs(kafka: Kafka, ranges: readonly UnfinishedRange[]): Prom
       bytesMax: exactBytesMax,
     };
     try {
+      readable ??= permittedTopics(kafka, [topic], "READ");
+      if (!(await readable).has(topic)) return count;
       const { records } = await fetchOnce(kafka.cluster, { topic, partition, offset: start }, options);
       let jobs = 0;
       for (let some = records.take(); some.length > 0; some = records.take())

@@ -1,7 +1,8 @@
 /** One node and its clients in virtual time, for tests that go through one fault after the other. */
 import assert from "node:assert/strict";
 import { type Consumer, Kafka, type KafkaOptions } from "@samsa/client";
-import { createSimulation } from "@samsa/env/simulated";
+import { type Logger, silentLogger } from "@samsa/env";
+import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { PendingPromises } from "../pending.ts";
 import { SimulatedNode } from "../simulated-node.ts";
 
@@ -19,12 +20,13 @@ const settings = {
 };
 
 export class OneNode {
-  readonly simulation = createSimulation({ seed: 1 });
+  readonly simulation: Simulation;
   readonly node: SimulatedNode;
   #observer: Kafka | undefined;
 
   /** `changes`: broker configuration, by Kafka's keys. */
-  constructor(changes: Readonly<Record<string, string>> = {}) {
+  constructor(changes: Readonly<Record<string, string>> = {}, nodeLogger: Logger = silentLogger) {
+    this.simulation = createSimulation({ seed: 1, logger: (host) => (host === "node" ? nodeLogger : silentLogger) });
     this.node = new SimulatedNode(this.simulation, {
       host: "node",
       directories: ["/data"],

@@ -6,12 +6,19 @@ import { readQueueState, readRanges } from "@samsa/client/internals";
 import { type Logger, silentLogger } from "@samsa/env";
 import { OneNode } from "../client/one-node.ts";
 
-const scene = new OneNode({
+const loggedDenials: string[] = [];
+const nodeLogger: Logger = {
+  ...silentLogger,
+  info: (line) => void (line.includes(" is Denied ") && loggedDenials.push(line)),
+  child: () => nodeLogger,
+};
+const settings = {
   "share.coordinator.state.topic.num.partitions": "1",
   "connections.max.idle.ms": "600000",
   "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
   "allow.everyone.if.no.acl.found": "true",
-});
+};
+const scene = new OneNode(settings, nodeLogger);
 const { simulation, sleep, until } = scene;
 const workers = new Map<string, Kafka>();
 let hosts = 0;
@@ -227,6 +234,39 @@ test("plain jobs with retries, delays and onDead need neither the scheduler's to
     await sleep(100);
     const names = (await admin.topics.list()).map(({ name }) => name).filter((name) => name.startsWith("plain"));
     assert.deepEqual(names.toSorted(), ["plain", "plain.dead", "plain.delayed"]);
+  }));
+
+test("the counts of a monitor that may only describe a queue's three topics cause no denial in the broker's log", () =>
+  scene.play(async () => {
+    const admin = scene.kafka.admin();
+    for (const delayMs of [0, 60_000]) await scene.kafka.queue("watched").add("job", { delayMs });
+    const acl = { resourceType: "TOPIC", principal: "User:*", operation: "DESCRIBE", permissionType: "ALLOW" } as const;
+    const created = await admin.acls.create([
+      ...["watched", "watched.delayed", "watched.dead"].map((resourceName) => ({ ...acl, resourceName })),
+      { ...acl, resourceName: "watched.scheduler", patternType: "PREFIXED", permissionType: "DENY" },
+    ]);
+    assert(created.every(({ error }) => error === undefined));
+    await sleep(100);
+    assert.deepEqual(await scene.kafka.queue("watched").counts(), { pending: 1, delayed: 1, dead: 0 });
+    assert.deepEqual(
+      loggedDenials.filter((line) => line.includes("watched")),
+      [],
+    );
+  }));
+
+test("a low priority gets the free slots of a worker that has a higher concurrency than the scheduler's", () =>
+  scene.play(async () => {
+    const queue = scene.kafka.queue<string>("unequal");
+    const ran: string[] = [];
+    const handler = ({ value }: Job<string>) => ran.push(value) && value === "plain" && sleep(60_000);
+    await queue.add("first", { id: "first" });
+    startWorker("unequal", handler, { concurrency: 2 });
+    await until("the small worker is the scheduler", () => ran.length === 1);
+    startWorker("unequal", handler, { concurrency: 20 });
+    await times(5, () => queue.add("plain"));
+    await until("the plain jobs run", () => ran.length === 6);
+    await queue.add("low", { priority: 1 });
+    await until("the low job runs", () => ran.includes("low"), 10_000);
   }));
 
 test("pause rejects while a worker may not read it, and not for a worker that is finishing its last job", () =>

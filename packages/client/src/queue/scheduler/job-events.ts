@@ -23,6 +23,7 @@ export const eventHeader = "samsa.job.event";
 export const controlKey = "\0queue";
 export const permitsKey = "\0permits";
 export const countsKey = "\0counts";
+export const workersKey = "\0workers";
 
 /** The limit of an id and of a group's name, in UTF-8. */
 const nameBytesMax = 256;
@@ -129,7 +130,14 @@ export interface CountsEvent {
   readonly delayed: number;
 }
 
-export type LogEvent = JobEvent | ControlEvent | PermitEvent | CountsEvent;
+/** Each member of the election writes this after each rebalance, so that the scheduler knows the slots of all workers. */
+export interface JoinEvent {
+  readonly kind: "join";
+  readonly member: string;
+  readonly concurrency: number;
+}
+
+export type LogEvent = JobEvent | ControlEvent | PermitEvent | CountsEvent | JoinEvent;
 
 /** A record of the log with its event. The timestamp is from the broker's clock. */
 export interface LogEntry<Event extends LogEvent = LogEvent> {
@@ -222,6 +230,7 @@ const checksByKey = new Map([
   ],
   [permitsKey, toChecks({ request: { worker: text, jobs: whole }, retract: { request: whole, jobs: whole } })],
   [countsKey, toChecks({ counts: { pending: whole, delayed: whole } })],
+  [workersKey, toChecks({ join: { member: text, concurrency: whole } })],
 ]);
 
 export const isJobEntry = (entry: LogEntry): entry is LogEntry<JobEvent> => !entry.key.startsWith("\0");

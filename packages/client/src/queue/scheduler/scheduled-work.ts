@@ -11,7 +11,7 @@ import type { Kafka } from "../../kafka.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import type { DelayMoverContext } from "../delay-mover.ts";
 import type { Permit, StartGate } from "../job-runner.ts";
-import { schedulerTopicOf } from "./job-events.ts";
+import { recordOfEvent, schedulerTopicOf, workersKey } from "./job-events.ts";
 import { answerMsMax } from "./job-state.ts";
 import { LogFollower } from "./log-follower.ts";
 import { PassWindow } from "./pass-window.ts";
@@ -144,15 +144,16 @@ export class ScheduledWork implements StartGate {
 
   /** The scheduler is the member that has the log's partition in a consumer group. That group reads nothing. */
   async #standForElection(stopping: AbortSignal): Promise<void> {
-    const { kafka, queue } = this.#context;
+    const { kafka, queue, writer } = this.#context;
+    const { concurrency, rate } = this.#options;
     const topic = schedulerTopicOf(queue);
-    const window = new PassWindow(this.#options.concurrency, this.#options.rate);
+    const window = new PassWindow(concurrency, rate);
     const context = { ...this.#context, follower: this.follower, limits: this.#options, window };
     let term: AbortController | undefined;
     const resign = (): void => term?.abort();
     const countWorkers = async (): Promise<void> => {
       const [group] = await kafka.admin().groups.describe([topic]);
-      window.workers = group?.members?.length || window.workers;
+      if (group?.members?.length) window.setMembers(group.members.map(({ memberId }) => memberId));
     };
     const consumer = kafka.consumer({
       group: topic,
@@ -162,7 +163,11 @@ export class ScheduledWork implements StartGate {
       // The scheduler stays where it is when other workers come and go.
       assignors: ["cooperative-sticky"],
       ...electionIntervals,
-      onJoined: () => void (term?.signal.aborted === false && countWorkers().catch(() => {})),
+      onJoined: ({ memberId: member }) => {
+        // Both only refine the number of passes, so a failure stops no job.
+        writer.writeEvent(recordOfEvent(queue, workersKey, { kind: "join", member, concurrency })).catch(() => {});
+        if (term?.signal.aborted === false) countWorkers().catch(() => {});
+      },
       onAssigned: (partitions) => {
         consumer.pause(partitions);
         if (!partitions.some(({ partition }) => partition === 0) || stopping.aborted) return;
@@ -181,10 +186,15 @@ export class ScheduledWork implements StartGate {
       resign();
       consumer.close().catch(() => {});
     };
+    const stopListening = this.follower.listen({
+      receive: ({ event }) => void (event.kind === "join" && window.setConcurrency(event.member, event.concurrency)),
+      ended() {},
+    });
     stopping.addEventListener("abort", close);
     try {
       for await (const _ of consumer.batches()) consumer.pause();
     } finally {
+      stopListening();
       stopping.removeEventListener("abort", close);
       resign();
       await consumer.close();

@@ -18,7 +18,8 @@ export async function findSchedulerTopics(
   queue: string,
   options: CallOptions = {},
 ): Promise<"found" | "missing" | "hidden"> {
-  const [log, ready] = await admin.topics.describe([schedulerTopicOf(queue), readyTopicOf(queue)], options);
+  // Samsa logs no denial for this request, and a user of plain jobs needs no permission for these topics.
+  const [log, ready] = await admin.acls.authorizedOperations([schedulerTopicOf(queue), readyTopicOf(queue)], options);
   for (const error of [log?.error, ready?.error?.code === "TOPIC_AUTHORIZATION_FAILED" ? undefined : ready?.error]) {
     if (error?.code === "UNKNOWN_TOPIC_OR_PARTITION") return "missing";
     if (error?.code === "TOPIC_AUTHORIZATION_FAILED" || error?.code === "INVALID_TOPIC_EXCEPTION") return "hidden";
