@@ -65,6 +65,16 @@ test("at ten times the records, a start reads no more, and a key's last record a
   assert(large.lastBytes <= 2 * small.lastBytes, `${small.lastBytes} and ${large.lastBytes} bytes for one record`);
 });
 
+test("a history reads little more than its records from large batches", async () => {
+  const t = await filled(40, () => keysFrom(0, 500));
+  const history = () => t.settle(searchKey(t.log, "k250"));
+  await history();
+  t.simulation.startCounting();
+  assert.strictEqual((await history()).length, 40);
+  const bytesPerRecord = t.simulation.costs().fileBytesRead / 40;
+  assert(bytesPerRecord < 2000, `${bytesPerRecord} bytes for a record`);
+});
+
 test("the index writes each entry a logarithmic number of times, into a few files", async () => {
   const t = await filled(200);
   const runs = await runsOf(t);

@@ -6,7 +6,7 @@ import { FileSystemError } from "@samsa/env";
 import { recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
 import { isCompressedBatch } from "../batches/batch-decompression.ts";
 import type { PartitionLogState } from "../partition-state.ts";
-import { findBatchInBlock } from "../reading/header-search.ts";
+import { type FoundBatch, findBatchInBlock } from "../reading/header-search.ts";
 import type { LogSegment } from "../segments/segment.ts";
 import { hasOriginalLayout } from "./batch-keys.ts";
 import type { KeyEntry } from "./key-run.ts";
@@ -21,6 +21,11 @@ export interface PlacedRecord {
   readonly batch: Buffer;
   /** The batch was made from the stored one's header and the record. Its CRC is not the stored one. */
   readonly isExtract: boolean;
+}
+
+interface BatchHead extends FoundBatch {
+  /** The first bytes of the batch, or all of them. They are valid until the next read. */
+  readonly head: Buffer;
 }
 
 /** `laterOffset`: if the record's batch also has this offset, reading the whole batch is cheaper. */
@@ -41,23 +46,47 @@ function readInSegment(
   { offset, place }: KeyEntry,
   laterOffset: number,
 ): PlacedRecord | undefined {
-  let position = segment.offsetIndex.lookup(offset);
-  for (let left = blocksMax; left > 0 && position >= 0 && position < segment.sizeInBytes; left--) {
-    const bytes = block.subarray(0, Math.min(block.length, segment.sizeInBytes - position));
-    if (segment.log.now().readNow(bytes, position) < bytes.length) return undefined;
-    const found = findBatchInBlock(segment, bytes, position, (_at, _size, lastOffset) => lastOffset >= offset);
-    if (Error.isError(found)) return undefined;
-    const at = (typeof found === "number" ? found : found.position) - position;
-    position += at;
-    if (typeof found === "number" || (at > 0 && at + Math.min(found.sizeInBytes, 1024) > bytes.length)) continue;
-    const head = bytes.subarray(at, at + found.sizeInBytes);
-    if (recordBatch.magic(head, 0) !== 2 || recordBatch.baseOffset(head, 0) > offset) return undefined;
-    if (head.length === found.sizeInBytes) return { batch: Buffer.from(head), isExtract: false };
-    const hasLater = laterOffset >= recordBatch.baseOffset(head, 0) && laterOffset <= found.lastOffset;
-    if (place === 0 || hasLater || isCompressedBatch(head) || !hasOriginalLayout(head)) return undefined;
-    return extractRecord(segment, head, position + place, found.sizeInBytes - place);
-  }
-  return undefined;
+  const found = findIndexedBatch(segment, offset) ?? scanForBatch(segment, offset);
+  if (found === undefined) return undefined;
+  const { head, position, sizeInBytes, lastOffset } = found;
+  if (head.length === sizeInBytes) return { batch: Buffer.from(head), isExtract: false };
+  const hasLater = laterOffset >= recordBatch.baseOffset(head, 0) && laterOffset <= lastOffset;
+  if (place === 0 || hasLater || isCompressedBatch(head) || !hasOriginalLayout(head)) return undefined;
+  return extractRecord(segment, head, position + place, sizeInBytes - place);
+}
+
+/** Each of a series of large batches has an entry in the offset index, so only its header needs to be read. */
+function findIndexedBatch(segment: LogSegment, offset: number): BatchHead | undefined {
+  const position = segment.offsetIndex.lookupAfterGap(offset, block.length);
+  const found = position === undefined ? undefined : searchBlock(segment, position, recordBatchHeaderBytes, offset);
+  return typeof found === "object" && found.sizeInBytes > block.length ? found : undefined;
+}
+
+function scanForBatch(segment: LogSegment, offset: number): BatchHead | undefined {
+  let found: BatchHead | number | undefined = segment.offsetIndex.lookup(offset);
+  for (let left = blocksMax; left > 0 && typeof found === "number"; left--)
+    found = searchBlock(segment, found, block.length, offset);
+  return typeof found === "object" ? found : undefined;
+}
+
+/** Returns the batch with the offset, or the position at which to continue. */
+function searchBlock(
+  segment: LogSegment,
+  position: number,
+  length: number,
+  offset: number,
+): BatchHead | number | undefined {
+  if (position < 0 || position >= segment.sizeInBytes) return undefined;
+  const bytes = block.subarray(0, Math.min(length, segment.sizeInBytes - position));
+  if (segment.log.now().readNow(bytes, position) < bytes.length) return undefined;
+  const found = findBatchInBlock(segment, bytes, position, (_at, _size, lastOffset) => lastOffset >= offset);
+  if (Error.isError(found)) return undefined;
+  if (typeof found === "number") return found;
+  const at = found.position - position;
+  if (at > 0 && at + Math.min(found.sizeInBytes, 1024) > bytes.length) return found.position;
+  const head = bytes.subarray(at, at + found.sizeInBytes);
+  if (recordBatch.magic(head, 0) !== 2 || recordBatch.baseOffset(head, 0) > offset) return undefined;
+  return { head, position: found.position, sizeInBytes: found.sizeInBytes, lastOffset: found.lastOffset };
 }
 
 function extractRecord(

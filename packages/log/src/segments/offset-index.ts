@@ -37,6 +37,18 @@ export class OffsetIndex extends IndexFile {
     return after === 0 ? 0 : this.entryAt(after - 1, position);
   }
 
+  /**
+   * Returns the position of the first entry at or above `offset`, if it is more than `gapBytes` after the entry before
+   * it. That batch need not contain the offset.
+   */
+  lookupAfterGap(offset: number, gapBytes: number): number | undefined {
+    const relative = offset - this.baseOffset;
+    const index = this.partitionPoint((buffer, at) => buffer.readInt32BE(at) < relative);
+    if (index === this.count) return undefined;
+    const found = this.entryAt(index, position);
+    return found - (index === 0 ? 0 : this.entryAt(index - 1, position)) > gapBytes ? found : undefined;
+  }
+
   /** Returns the position of a late batch that ends below `offset` and at or before `endPosition`; 0 if none is known. */
   lookupEnding(offset: number, endPosition: number): number {
     const relative = offset - this.baseOffset;
