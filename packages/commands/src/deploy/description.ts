@@ -90,14 +90,17 @@ export function variableEdits(statements: readonly DescribedStatement[], lookUp:
     );
 }
 
+/** By the class of the connector. */
+const skippingSettings = new Map<string | undefined, string>([["postgresql", "skip.unreadable.tables"]]);
+
 /**
  * As in `samsa dev`, a table that the source cannot follow, such as one without a key, does not keep the source from being
  * created. The deploy still fails if the description needs that table.
  */
 export function sourceDefaultEdits({ source, sourceConfig }: Description): TextEdit[] {
-  const setting = "skip.unreadable.tables";
+  const setting = skippingSettings.get(sourceConfig["connector.class"]);
   const start = source.properties[0]?.at.start;
-  if (start === undefined || sourceConfig["connector.class"] !== "postgresql" || setting in sourceConfig) return [];
+  if (start === undefined || setting === undefined || setting in sourceConfig) return [];
   return [{ at: { start, end: start }, text: `"${setting}" = 'true', ` }];
 }
 
