@@ -79,6 +79,8 @@ export const removedRowsTopic = "connect-removed-rows";
 
 export type ViewRewrite =
   | { readonly topic: string; readonly removed: number }
+  /** `extra`: the rows that the view lacks, and that nobody has asked to remove. */
+  | { readonly topic: string; readonly extra: number }
   /** `refusal`: a clause about the sink, which says why the rows that the view lacks cannot be removed. */
   | { readonly topic: string; readonly refusal: string };
 

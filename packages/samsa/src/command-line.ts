@@ -216,6 +216,7 @@ function addRestoreMachine(program: Command): void {
     .option("--backup <number>", "the backup to restore (default: the latest)", count)
     .option("--replace", "move the data that the machine still has aside")
     .option("--dry-run", "only show the plan, and check the backup")
+    .option("--remove-extra-rows", "remove the rows from sinks that their views lack, and save a copy in a topic")
     .option("--corrected <sink>", "a sink whose target you have corrected yourself; may be repeated", collect)
     .option("--timeout <ms>", "how long tables, views and sinks may need after the snapshots (default: 600000)", count)
     .option("--host <name>", "for a machine without /etc/samsa: the name under which the application reaches it")

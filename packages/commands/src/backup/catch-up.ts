@@ -10,7 +10,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Kafka } from "@samsa/client";
 import { formatCount } from "@samsa/health";
 import { type OwnedProblem, type ProblemCode, problemsPath } from "@samsa/health/problems";
-import { describeCopyResult, type SourceOutbox, type TableCopies } from "@samsa/health/verification";
+import { describeCopyResult, removedRowsTopic, type SourceOutbox, type TableCopies } from "@samsa/health/verification";
 import { StartError } from "../calling/start-error.ts";
 import {
   type ConnectorConfig,
@@ -33,6 +33,8 @@ export interface CatchUpOptions {
   readonly connectors: readonly string[];
   /** The sinks whose targets the user has corrected. They are neither rewritten nor compared. */
   readonly corrected: readonly string[];
+  /** Whether the sinks of views lose the rows that their views lack. Another program can have added those. */
+  readonly removesExtraRows: boolean;
   readonly commandConfig: string;
   readonly startMsMax: number;
   /** For each wait after the snapshots, which take as long as they need. */
@@ -182,6 +184,8 @@ async function waitForOutbox(worker: ConnectRestClient, name: string, { timeoutM
 }
 
 const correctedHint = (sink: string): string => `Then add --corrected ${sink} to this command.`;
+const extraRowsHint = (sink: string): string =>
+  `Such a row is from a lost change, or from another program. Add --remove-extra-rows to remove them, which saves a copy in the topic ${removedRowsTopic}. Or remove the wrong ones yourself, and add --corrected ${sink}.`;
 
 /** A restored view only writes its difference from the backup, but the target has the changes until the failure. */
 async function rewriteViews(
@@ -191,12 +195,13 @@ async function rewriteViews(
   options: CatchUpOptions,
 ): Promise<void> {
   options.terminal.writeMessage(`Now: rewrite the views in the sink ${sink}, if it has some`);
-  const views = await rewriteSink(worker, sink);
+  const views = await rewriteSink(worker, sink, { remove: options.removesExtraRows });
   for (const view of views) {
     current.add(sink);
     if ("refusal" in view) faults.push(`${describeRewrite(sink, view)} ${correctedHint(sink)}`);
+    if ("extra" in view && view.extra > 0) faults.push(`${describeRewrite(sink, view)} ${extraRowsHint(sink)}`);
     // A later fault must not hide that rows were removed.
-    else if (view.removed > 0) options.terminal.writeMessage(describeRewrite(sink, view));
+    if ("removed" in view && view.removed > 0) options.terminal.writeMessage(describeRewrite(sink, view));
   }
   if (views.length > 0) await resume(worker, sink, options);
 }

@@ -56,6 +56,7 @@ export interface RestoreMachineOptions extends NodeOptions {
   readonly replace?: true;
   readonly dryRun?: true;
   readonly corrected?: readonly string[];
+  readonly removeExtraRows?: true;
   readonly timeout?: number;
   readonly root?: string;
 }
@@ -72,7 +73,7 @@ interface CopyPlan {
 const defaultTimeoutMs = 600_000;
 const laterSteps = [
   "start the node, and resume its connectors. They use the databases of production, so the earlier machine must be off",
-  "write the views into their sinks again. Rows that a view lacks, also those of other programs, are saved in a topic and removed from its sinks",
+  "write the views into their sinks again, and look for rows there that the views lack",
   "wait until the tables, the views and the sinks are current",
   "continue the hourly backups",
 ];
@@ -206,6 +207,7 @@ async function finish(machine: Machine, note: RestoreNote, options: RestoreMachi
   const request = {
     connectors: note.connectors,
     corrected: options.corrected ?? [],
+    removesExtraRows: options.removeExtraRows === true,
     commandConfig: administratorFileOf(paths),
     startMsMax,
     timeoutMs,

@@ -124,8 +124,12 @@ test("a machine without its data is restored with its keys, and is current altho
   await inDatabase("UPDATE orders SET city = 'moved' WHERE id = 2");
   rmSync(join(root, "var/lib/samsa/data"), { recursive: true });
 
-  const output = await restore();
-  assert.match(output, /^0 .*Plan:.*restore backup 1 .*1 source, 1 table, 1 view and 2 sinks are current/s);
+  // The row of a lost change could be another program's.
+  const refusal = /^1 .*Plan:.*restore backup 1 .*shop.sums has 1 row that shop.totals lacks.*--remove-extra-rows/s;
+  assert.match(await restore(), refusal);
+  assert((await inSinkOfView()).includes("brief,1"));
+  const output = await restore("--remove-extra-rows");
+  assert.match(output, /^0 .*1 source, 1 table, 1 view and 2 sinks are current/s);
   assert.match(output, /SAMSA_APP_URL of shop stays valid\.\nSAMSA_DEPLOY_URL of shop stays valid\./);
   assert.match(output, /shop.sums writes shop.totals again. Removed 1 row/);
   assert.equal(appUrl(), key);

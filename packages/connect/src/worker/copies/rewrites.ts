@@ -3,7 +3,7 @@
  *
  *     read the view's keys ─▶ stop the sink ─▶ reset its offsets ─▶ save the other rows ─▶ remove them ─▶ resume
  *
- * Invariants: a row is saved before it is removed, because it can be another program's. The offsets are reset before a
+ * Invariants: a row is only removed on request, and saved first, because it can be another program's. The offsets are reset before a
  * row is removed, so the sink writes every row of the view again, however the rewrite ends. The sink then also repeats
  * the view's old deletions, so the offsets are only reset if no deletion loses other data.
  */
@@ -44,6 +44,8 @@ interface RewrittenSink {
   readonly name: string;
   readonly sink: ConnectorConfiguration;
   readonly signal: AbortSignal;
+  /** Otherwise the rows that a view lacks are only counted. */
+  readonly removes: boolean;
 }
 
 /** More than the session of a member. */
@@ -63,7 +65,10 @@ export class Rewrites {
   }
 
   /** It replaces an earlier rewrite of the sink. Rejects with ConnectError. */
-  async start({ name, config }: ConfiguredConnector): Promise<RewriteReport> {
+  async start(
+    { name, config }: ConfiguredConnector,
+    { removes }: Pick<RewrittenSink, "removes">,
+  ): Promise<RewriteReport> {
     const sink = await readConnectorConfiguration(config, this.#setup);
     if (sink.connector.type !== "sink") throw new ConnectError(400, `${name} is not a sink.`);
     if (sink.errors.length > 0) throw new ConnectError(400, formatConfigurationErrors(sink.errors));
@@ -75,7 +80,7 @@ export class Rewrites {
     const run = async (): Promise<void> => {
       await earlier?.ended;
       for (const topic of await this.#viewsOf(sink))
-        report.views = [...report.views, await this.#tryRewrite({ name, sink, signal: stop.signal }, topic)];
+        report.views = [...report.views, await this.#tryRewrite({ name, sink, signal: stop.signal, removes }, topic)];
     };
     const ended = run()
       .catch((error: unknown) => Object.assign(report, { error: sink.hide(messageWithCauses(error)) }))
@@ -107,7 +112,7 @@ export class Rewrites {
   async #tryRewrite(rewritten: RewrittenSink, topic: string): Promise<ViewRewrite> {
     try {
       await this.#requireWholeReplay(rewritten.sink, topic);
-      return { topic, removed: await this.#rewrite(rewritten, topic) };
+      return await this.#rewrite(rewritten, topic);
     } catch (error) {
       if (!(error instanceof RemovalRefused)) throw error;
       return { topic, refusal: rewritten.sink.hide(error.message) };
@@ -125,8 +130,7 @@ export class Rewrites {
       throw new RemovalRefused("the view's topic has a retention, so the target can have older rows that must stay");
   }
 
-  /** Returns how many rows it has removed. */
-  async #rewrite({ name, sink, signal }: RewrittenSink, topic: string): Promise<number> {
+  async #rewrite({ name, sink, signal, removes }: RewrittenSink, topic: string): Promise<ViewRewrite> {
     const setup = this.#setup;
     const { kafka } = setup;
     const decoder = new ViewDecoder(sink, topic);
@@ -149,9 +153,10 @@ export class Rewrites {
       await rows.requireLossless();
       await this.#resetOffsets(name, topic, signal);
       await rows.read();
+      if (!removes) return { topic, extra: (await rows.findStale(async () => {})).length };
       const stale = await this.#findAndSave(rows, { connector: name, target: nameOf(view.topic) });
       await rows.remove(stale);
-      return stale.length;
+      return { topic, removed: stale.length };
     } finally {
       await this.#control.setTarget(name, "STARTED");
     }

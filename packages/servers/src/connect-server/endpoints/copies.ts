@@ -39,9 +39,12 @@ export const serveCopies: ConnectRouteRegistration = (route) => {
     return okResponse(shown);
   });
   // Only the leader changes offsets.
-  route("POST", "/connectors/:name/rewrites", async ({ worker, name }) => {
+  route("POST", "/connectors/:name/rewrites", async ({ worker, name, body }) => {
+    const { remove = false } = body;
+    if (typeof remove !== "boolean")
+      throw new ConnectError(400, 'The body of a rewrite must have the form {"remove": false}');
     await worker.group.requireLeader();
-    return { status: 202, body: await worker.rewrites.start(worker.connector(name)) };
+    return { status: 202, body: await worker.rewrites.start(worker.connector(name), { removes: remove }) };
   });
   route("GET", "/connectors/:name/rewrites/:id", async (call) => {
     await call.worker.group.requireLeader();
