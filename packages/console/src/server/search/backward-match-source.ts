@@ -44,6 +44,16 @@ export class BackwardSearchMatchSource<Kept extends SearchMatch> {
     return this.#ready.at(-1);
   }
 
+  /**
+   * The time by which the head is merged; -Infinity without a head. As in the list, a match counts as no older than what
+   * precedes it, so one old timestamp does not hold back its partition.
+   */
+  get headTime(): number {
+    if (this.head === undefined) return Number.NEGATIVE_INFINITY;
+    const before = this.#ready.at(-2)?.timestamp ?? (this.left > 0 ? this.time : Number.NEGATIVE_INFINITY);
+    return Math.max(this.head.timestamp, before);
+  }
+
   /** The number of offsets that were not searched yet. */
   get left(): number {
     return Math.max(0, this.searched - this.#options.from);

@@ -39,7 +39,7 @@ export class MergedSearchMatchSource<Kept extends SearchMatch> {
     const taken: Kept[] = [];
     while (taken.length < countMax) {
       const newest = this.#newest();
-      if (newest?.head === undefined || this.#behind(newest.head.timestamp) !== undefined) break;
+      if (newest?.head === undefined || this.#behind(newest.headTime) !== undefined) break;
       taken.push(newest.head);
       newest.take();
     }
@@ -48,14 +48,13 @@ export class MergedSearchMatchSource<Kept extends SearchMatch> {
 
   /** Searches one more response, of the partition where the next match may be. */
   async search(): Promise<void> {
-    await this.#behind(this.#newest()?.head?.timestamp ?? Number.NEGATIVE_INFINITY)?.search();
+    await this.#behind(this.#newest()?.headTime ?? Number.NEGATIVE_INFINITY)?.search();
   }
 
   #newest(): BackwardSearchMatchSource<Kept> | undefined {
     let newest: BackwardSearchMatchSource<Kept> | undefined;
     for (const each of this.#partitions)
-      if (each.head !== undefined && each.head.timestamp >= (newest?.head?.timestamp ?? Number.NEGATIVE_INFINITY))
-        newest = each;
+      if (each.head !== undefined && each.headTime >= (newest?.headTime ?? Number.NEGATIVE_INFINITY)) newest = each;
     return newest;
   }
 

@@ -4,7 +4,9 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { type RecordSearchState, search } from "../../live/search.ts";
 import { countConsumableRecords } from "../../records/count-consumable-records.ts";
+import { readRecordPage } from "../../records/read-page.ts";
 import type { PartitionPosition, RecordDto } from "../../records/to-record-dto.ts";
+import { openSelectedRecords } from "../../selection/selected-records.ts";
 import { type ConsoleTestNode, startConsoleTestNode } from "../../testing/console-node.ts";
 import { findPositions } from "./find-positions.ts";
 import { readRecords } from "./read-records.ts";
@@ -49,7 +51,7 @@ test("record pages of several partitions are merged by timestamp, identically in
   assert.deepEqual(await walk("orders", "older", 1000), expected);
 });
 
-test("a record with a wrong timestamp hides its partition neither from a jump nor from the ends of the list", async () => {
+test("a record with a wrong timestamp hides its partition from no list, search or file", async () => {
   const { context } = running;
   const topic = "clocks";
   await context.admin.topics.create([{ name: topic, partitions: 2 }]);
@@ -75,6 +77,15 @@ test("a record with a wrong timestamp hides its partition neither from a jump no
   const take = (state: RecordSearchState): void => void found.push(...state.found.map(textOf));
   await search.run(context, { topic, from, sinceMs: 2998 }, take, new AbortController().signal);
   assert.deepEqual(found.sort(), ["2998", "2999", "early with a late time"]);
+
+  const start = [...(await findPositions.handle(context, { topic, at: "start" }))];
+  const { signal } = new AbortController();
+  found.length = 0;
+  await search.run(context, { topic, from: start, filter: "offset >= 0" }, take, signal);
+  assert.deepEqual(found.slice(0, 4), ["late with an early time", "2999", "2998", "2997"]);
+  const { sources } = await openSelectedRecords(context, { topic, from: start, newest: 4 }, signal);
+  const { records } = await readRecordPage(sources, "newer", 10);
+  assert.deepEqual(records.map(({ record }) => String(record.value)).sort(), found.slice(0, 4).sort());
 });
 
 /** What a consumer reads from the topic's only partition, up to the record with this value. */
