@@ -33,8 +33,14 @@ test("the new topic form accepts durations and sizes with units", () => {
   assert.equal(parseNewTopicForm({ ...empty, keeps: "no limit" }).input.configs["retention.ms"], "-1");
 });
 
+test("the new topic form accepts the usual settings of Kafka's tools", () => {
+  const settings = "retention.ms=604800000\nlocal.retention.ms=60000\nretention.bytes=1073741824";
+  assert.equal(parseNewTopicForm({ ...empty, settings }).problem, undefined);
+});
+
 test("the new topic form reports invalid input", () => {
-  for (const keeps of ["3", "3600", "soon"]) assert.match(parseNewTopicForm({ ...empty, keeps }).problem ?? "", /unit/);
+  for (const keeps of ["3", "3600", "86400", "soon"])
+    assert.match(parseNewTopicForm({ ...empty, keeps }).problem ?? "", /unit/);
   for (const settings of ["retention.ms=30", "a=b\nretention.bytes = 5", "local.retention.ms=30", "retention.ms=soon"])
     assert.match(parseNewTopicForm({ ...empty, settings }).problem ?? "", /unit/, settings);
   assert.match(parseNewTopicForm({ ...empty, keeps: "3 days", settings: "retention.ms=1 h" }).problem ?? "", /twice/);

@@ -43,17 +43,22 @@ export function parseNewTopicForm({ name, partitions, replicas, keeps, settings 
       ...(replicas.trim() === "" ? [] : ["--replication-factor", replicas.trim()]),
       ...pairs.flatMap(([key, value]) => ["--config", `${key}=${value}`]),
     ],
-    problem: problemOf(name, Object.values(counts), wrong) ?? problemOfSettings(texts),
+    problem:
+      problemOf(name, Object.values(counts), wrong) ??
+      findMissingUnit("retention.ms", keeps) ??
+      problemOfSettings(texts),
   };
 }
 
-/** The field for the retention and the lines of other settings have the same rules. */
+/** Lines are often pasted from Kafka's tools, which know no units. Less than this many ms or bytes keeps next to nothing. */
+const plainRetentionMin = 60_000;
+
 function problemOfSettings(texts: readonly (readonly [key: string, text: string])[]): string | undefined {
   const keys = new Set<string>();
   for (const [key, text] of texts) {
     if (keys.has(key)) return `The form sets ${key} twice.`;
     keys.add(key);
-    const missingUnit = findMissingUnit(key, text);
+    const missingUnit = Number(text) < plainRetentionMin ? findMissingUnit(key, text) : undefined;
     if (missingUnit !== undefined) return `${key}: ${missingUnit}`;
     if (key === "retention.ms" && !/^(-1|\d+)$/.test(parseSettingValue(key, text)))
       return "Enter a duration with a unit, such as 3 days or 12 h.";
