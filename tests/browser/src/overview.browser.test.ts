@@ -33,3 +33,30 @@ test("the overview reports that the Connect worker does not respond, and no long
   assert.equal(await page.getByText("All is well").count(), 0);
   await page.close();
 });
+
+test("the dialog of a finding stays open while the finding's details change, and closes with the finding", async () => {
+  const page = await openPage("/", { expectsRefusals: true });
+  page.removeAllListeners("console");
+  let failing = { query: "orders", row: 3 };
+  await page.route("**/api/readHealth", (route) => {
+    const kind = { code: "rows-failed", severity: "warning" };
+    const problems = [{ ...kind, owner: { kind: "query", name: failing.query }, subject: "", details: [] }];
+    const findings = [
+      { ...kind, cause: `The last error is in row ${failing.row}.`, advice: "", command: null, problems },
+    ];
+    return route.fulfill({ json: { result: { findings, moves: [], servers: [], lacksPermissions: false } } });
+  });
+  await page.clock.install();
+  await page.reload();
+  await page.getByText("The last error is in row 3.").click();
+  await page.getByRole("button", { name: "Acknowledge" }).click();
+  failing = { query: "orders", row: 4 };
+  await page.clock.fastForward(10_000);
+  await page.getByText("The last error is in row 4.").waitFor();
+  assert(await page.getByRole("dialog", { name: /of the query orders/ }).isVisible());
+  failing = { query: "prices", row: 5 };
+  await page.clock.fastForward(10_000);
+  await page.getByText("The last error is in row 5.").waitFor();
+  assert.equal(await page.getByRole("dialog").count(), 0);
+  await page.close();
+});

@@ -26,10 +26,20 @@ export function queueOfFinding({ problems: [problem] = [] }: Finding): string | 
   return problem?.owner.kind === "queue" ? problem.owner.name : undefined;
 }
 
+/** Without the cause, whose counts and last errors change. Each refresh could otherwise close an entry and its dialog. */
+function subjectOf({ code, command, problems: [problem] = [] }: Finding): string {
+  return JSON.stringify([code, command, problem?.owner, problem?.service]);
+}
+
 /** The findings of a queue are one entry. */
 export function HealthFindings({ findings }: Pick<PlatformHealth, "findings">) {
   if (findings.length === 0) return null;
-  const entries = Map.groupBy(findings, (finding) => queueOfFinding(finding) ?? `${finding.code} ${finding.cause}`);
+  const counts = new Map<string, number>();
+  const entries = Map.groupBy(findings, (finding) => {
+    const subject = subjectOf(finding);
+    counts.set(subject, (counts.get(subject) ?? 0) + 1);
+    return queueOfFinding(finding) ?? `${subject} ${counts.get(subject)}`;
+  });
   return (
     <ul className="entries panel findings" aria-label="Findings">
       {Array.from(entries, ([key, [first, ...others]]) => first && <Entry key={key} finding={first} others={others} />)}
