@@ -42,7 +42,7 @@ import type { FencedWriterOptions } from "./producer/fenced-writer.ts";
 import type { ProducerOptions, SendingLimits } from "./producer/producer-options.ts";
 import type { QueueOptions } from "./queue/queue-options.ts";
 import type { StoppableWorker } from "./queue/queue-worker.ts";
-import { resolveShareConsumerSettings, type ShareConsumerOptions } from "./share-consumer/share-consumer-options.ts";
+import type { ShareConsumerOptions } from "./share-consumer/share-consumer-options.ts";
 import type { TableOptions } from "./table/table-options.ts";
 import type { TopicTable } from "./table/topic-table.ts";
 import { Topic, type TopicOptions } from "./topic.ts";
@@ -271,20 +271,17 @@ export class Kafka {
   ): ShareConsumer<Key, Value> {
     const cluster = this.#cluster;
     const logger = this.#logger;
-    const settings = resolveShareConsumerSettings(options as ShareConsumerOptions<never, never>, {
-      number: ++this.#numbers,
-      isBehindGateway: cluster.isBehindGateway,
-    });
+    const number = ++this.#numbers;
     const closed = (part: Part) => {
       this.#consumers.delete(part);
-      this.#connections.endOf(`consumer ${settings.number}`);
+      this.#connections.endOf(`consumer ${number}`);
     };
     const types = {
       key: options.key ?? (textOrBytes as unknown as ValueType<Key>),
       value: options.value ?? (textOrBytes as unknown as ValueType<Value>),
     };
     const admin = () => this.admin();
-    const context = { cluster, logger, settings, timeoutMs: this.#settings.timeoutMs, admin, closed };
+    const context = { cluster, logger, number, timeoutMs: this.#settings.timeoutMs, admin, closed };
     const consumer = new ShareConsumer<Key, Value>(context, types, options);
     this.#consumers.add(consumer);
     return consumer;

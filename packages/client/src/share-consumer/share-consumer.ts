@@ -34,7 +34,11 @@ import type { ValueType } from "../values/value-type.ts";
 import { AcknowledgementFailures } from "./acknowledgement-failures.ts";
 import type { AcknowledgeAction, RecordInProgress } from "./locked-records.ts";
 import { RecentCount } from "./recent-count.ts";
-import type { ShareConsumerOptions, ShareConsumerSettings } from "./share-consumer-options.ts";
+import {
+  resolveShareConsumerSettings,
+  type ShareConsumerOptions,
+  type ShareConsumerSettings,
+} from "./share-consumer-options.ts";
 import { ShareFetcher, type ShareFetcherOptions } from "./share-fetcher.ts";
 import { completeShareGroupSettings } from "./share-group-settings.ts";
 import { createShareMembership } from "./share-membership.ts";
@@ -89,10 +93,16 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
 
   /** @internal */
   constructor(
-    context: ShareConsumerContext,
+    { number, ...given }: Omit<ShareConsumerContext, "settings"> & { readonly number: number },
     types: { readonly key: ValueType<Key>; readonly value: ValueType<Value> },
     options: ShareConsumerOptions<Key, Value>,
   ) {
+    // Here, and not in `Kafka`, so that a web page loads the rules for these options only when it needs them.
+    const settings = resolveShareConsumerSettings(options as ShareConsumerOptions<never, never>, {
+      number,
+      isBehindGateway: given.cluster.isBehindGateway,
+    });
+    const context = { ...given, settings };
     this.#context = context;
     this.#types = types;
     this.#pacer = new HandlerPacer(context.cluster.world.clock);
