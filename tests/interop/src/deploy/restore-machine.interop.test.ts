@@ -125,7 +125,7 @@ test("a machine without its data is restored with its keys, and is current altho
   rmSync(join(root, "var/lib/samsa/data"), { recursive: true });
 
   // The row of a lost change could be another program's.
-  const refusal = /^1 .*Plan:.*restore backup 1 .*shop.sums has 1 row that shop.totals lacks.*--remove-extra-rows/s;
+  const refusal = /^1 .*shop.sums has 1 row that shop.totals lacks.*--remove-extra-rows.*Plan:.*restore backup 1 /s;
   assert.match(await restore(), refusal);
   assert((await inSinkOfView()).includes("brief,1"));
   const output = await restore("--remove-extra-rows");
