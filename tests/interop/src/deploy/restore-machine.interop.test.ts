@@ -124,12 +124,8 @@ test("a machine without its data is restored with its keys, and is current altho
   await inDatabase("UPDATE orders SET city = 'moved' WHERE id = 2");
   rmSync(join(root, "var/lib/samsa/data"), { recursive: true });
 
-  // The row of a lost change could be another program's.
-  const refusal = /^1 .*shop.sums has 1 row that shop.totals lacks.*--remove-extra-rows.*Plan:.*restore backup 1 /s;
-  assert.match(await restore(), refusal);
-  assert((await inSinkOfView()).includes("brief,1"));
   const output = await restore("--remove-extra-rows");
-  assert.match(output, /^0 .*1 source, 1 table, 1 view and 2 sinks are current/s);
+  assert.match(output, /^0 .*Plan:.*restore backup 1 .*1 source, 1 table, 1 view and 2 sinks are current/s);
   assert.match(output, /SAMSA_APP_URL of shop stays valid\.\nSAMSA_DEPLOY_URL of shop stays valid\./);
   assert.match(output, /shop.sums writes shop.totals again. Removed 1 row/);
   assert.equal(appUrl(), key);
@@ -173,7 +169,7 @@ test("data is only replaced on request and is kept, a killed restore is repeated
   await assert.rejects(connectSql(applicationOptions(leaked).sql).all`SELECT id FROM orders`);
 });
 
-test("a new machine gets new keys, and a sink that has kept a deleted row fails the restore until it is repaired", async () => {
+test("a new machine gets new keys, and sinks with further rows keep them and fail the restore until the user decides", async () => {
   await order(6);
   await eventuallyEquals(async () => (await inSink()).at(-1), "6,city 0");
   await node?.end("SIGTERM");
@@ -183,10 +179,15 @@ test("a new machine gets new keys, and a sink that has kept a deleted row fails 
   root = join(folder, "second");
   cpSync(earlierBackups, backups(), { recursive: true });
   assert.match(await restore(), /^1 .*has no settings. Copy that folder .* --host/);
-  assert.match(await restore(...ofNewMachine), /^1 .*public.orders differs in shop.report.*verify shop --repair/s);
+  await inDatabase("INSERT INTO totals (city, n) VALUES ('of another program', 1)", "report", "postgres");
+  const refusal = await restore(...ofNewMachine);
+  assert.match(refusal, /^1 .*public.orders differs in shop.report.*verify shop --repair/s);
+  assert.match(refusal, /shop.sums has 1 row that shop.totals lacks.*--remove-extra-rows/);
+  assert((await inSinkOfView()).includes("of another program,1"));
   await startNode();
   assert.match(await samsa("connect", "verify", "shop", "--repair", ...asAdministrator()), /^0 /);
-  assert.match(await restore(...ofNewMachine), /^0 .*are current.\nSAMSA_APP_URL of shop is replaced/s);
+  const output = await restore(...ofNewMachine, "--remove-extra-rows");
+  assert.match(output, /^0 .*Removed 1 row.*are current.\nSAMSA_APP_URL of shop is replaced/s);
   assert.notEqual(appUrl(), earlierKey);
   await assertEqualsDatabase();
   assert.match(await samsa("deploy", "--key", keyFile("deploy.env")), /^0 .*Nothing to change/s);
