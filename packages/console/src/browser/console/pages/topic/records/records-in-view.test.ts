@@ -104,6 +104,17 @@ test("the record list counts new records until the user chooses to show them, an
   assert.deepEqual([view.rows().waiting, rowOf(view, 89_999)], [0, 89_999]);
 });
 
+test("new records that arrive together with the result of a jump do not take the list back to the end", async () => {
+  const log = new Log(0, 20_000);
+  const view = await viewOf(log);
+  await view.jump("start");
+  await view.follow();
+  assert.equal(rowOf(view, 0), 0);
+  view.setAtBottom(true);
+  await view.follow();
+  assert.equal(rowOf(view, 19_999), 19_999);
+});
+
 test("the record list keeps up with a topic that grows during each request", async () => {
   const log = new Log(0, 100);
   const view = await viewOf(log);

@@ -68,6 +68,7 @@ export class RecordListModel {
   #target = { row: 0 };
   #jumps = 0;
   #isJumping = true;
+  #isAtBottom = true;
   #failure: { readonly error: Error; readonly jump: number; readonly retry: () => Promise<void> } | undefined;
   /** The ends at which records are being loaded. */
   #loading = new Set<"older" | "newer">();
@@ -121,6 +122,7 @@ export class RecordListModel {
       if (jump !== this.#jumps) return;
       this.#window = addNewerRecords(addOlderRecords(emptyRecordWindow(positions), older), newer);
       this.#failure = undefined;
+      this.#isAtBottom = isEnd === true;
       this.#shift = row ?? countRowsBeforePositions(this.#bounds, positions);
       this.#putRight();
       // More records may have arrived since the end of the log was requested.
@@ -170,9 +172,13 @@ export class RecordListModel {
     if (this.#failure?.jump === this.#jumps) await this.#failure.retry();
   }
 
-  /** Loads new records. Called while the end of the log is visible. */
+  setAtBottom(isAtBottom: boolean): void {
+    this.#isAtBottom = isAtBottom;
+  }
+
+  /** Loads new records if the end of the list is visible. React's state can still be that from before a jump. */
   async follow(): Promise<void> {
-    if (this.#isJumping || this.#waiting === 0) return;
+    if (this.#isJumping || !this.#isAtBottom || this.#waiting === 0) return;
     if (this.#waiting > followedMax) await this.jump("end");
     else await this.load("newer", Math.max(pageRecords, this.#waiting));
   }

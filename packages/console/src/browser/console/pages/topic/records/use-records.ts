@@ -58,7 +58,13 @@ export function useRecords({ topic, bounds, history, address, isLive }: RecordsO
   return {
     rows,
     isAtBottom,
-    setAtBottom,
+    setAtBottom: useCallback(
+      (isNowAtBottom) => {
+        view.setAtBottom(isNowAtBottom);
+        setAtBottom(isNowAtBottom);
+      },
+      [view],
+    ),
     load: useCallback((direction) => void view.load(direction), [view]),
     jumpToRow: useCallback(
       (row) => void view.jumpToRow(row, async (count) => positionsAtRecordCount(history, bounds, count)),
