@@ -1,4 +1,4 @@
-/** The overview of a console whose servers do not respond. */
+/** The overview of a console whose servers do not respond, and dialogs above lists that change or fail. */
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
@@ -58,5 +58,22 @@ test("the dialog of a finding stays open while the finding's details change, and
   await page.clock.fastForward(10_000);
   await page.getByText("The last error is in row 5.").waitFor();
   assert.equal(await page.getByRole("dialog").count(), 0);
+  await page.close();
+});
+
+test("the dialog that aborts a hanging transaction stays open while the search for such transactions fails", async () => {
+  const page = await openPage("/topics", { expectsRefusals: true });
+  const hanging = [
+    { topic: "orders", partition: 0, producerId: 5, startOffset: 3, silentForMs: 1e6, lastTimestamp: 0 },
+  ];
+  await page.route("**/api/findHangingTransactions", (route) => route.fulfill({ json: { result: { hanging } } }));
+  await page.clock.install();
+  await page.goto(new URL("/cluster", page.url()).href);
+  await page.getByRole("button", { name: "Abort", exact: true }).click();
+  const error = { code: "BAD_VALUE", message: "No leader." };
+  await page.route("**/api/findHangingTransactions", (route) => route.fulfill({ status: 422, json: { error } }));
+  await page.clock.fastForward(60_000);
+  await page.getByText("Could not check for hanging transactions: No leader.").waitFor();
+  assert(await page.getByRole("dialog", { name: /orders 0/ }).isVisible());
   await page.close();
 });

@@ -82,16 +82,34 @@ function HangingOnes() {
   const { data, error, refetch } = useApi("findHangingTransactions", {}, { refreshMs: hangingRefreshMs });
   const [ending, setEnding] = useState<Hanging>();
   const mayChange = useCanModifyCluster();
-  if (error !== null && !isPermissionError(error))
-    return <p className="notice warning hanging">Could not check for hanging transactions: {error.message}</p>;
-  if (data === undefined || data.hanging.length === 0) return null;
+  return (
+    <>
+      {error !== null && !isPermissionError(error) && (
+        <p className="notice warning hanging">Could not check for hanging transactions: {error.message}</p>
+      )}
+      {error === null && data !== undefined && (
+        <HangingTable hanging={data.hanging} abort={mayChange ? setEnding : undefined} />
+      )}
+      {ending !== undefined && (
+        <EndTransaction hanging={ending} done={() => void refetch()} close={() => setEnding(undefined)} />
+      )}
+    </>
+  );
+}
+
+interface HangingTableProps {
+  readonly hanging: readonly Hanging[];
+  /** Undefined if the console is read-only. */
+  readonly abort: ((chosen: Hanging) => void) | undefined;
+}
+
+function HangingTable({ hanging, abort }: HangingTableProps) {
+  if (hanging.length === 0) return null;
   return (
     <>
       <p className="notice warning hanging" role="status">
-        {data.hanging.length === 1
-          ? "1 hanging transaction"
-          : `${formatCount(data.hanging.length)} hanging transactions`}
-        : no coordinator will end it, and read_committed consumers cannot read past it.
+        {hanging.length === 1 ? "1 hanging transaction" : `${formatCount(hanging.length)} hanging transactions`}: no
+        coordinator will end it, and read_committed consumers cannot read past it.
       </p>
       <ScrollableTable label="Hanging transactions">
         <thead>
@@ -100,11 +118,11 @@ function HangingOnes() {
             <th className="amount">Start offset</th>
             <th>Last record</th>
             <th className="amount">Producer</th>
-            {mayChange && <th>Change</th>}
+            {abort && <th>Change</th>}
           </tr>
         </thead>
         <tbody>
-          {data.hanging.map((each) => (
+          {hanging.map((each) => (
             <tr key={`${each.topic} ${each.partition} ${each.producerId}`}>
               <th scope="row">
                 {each.topic} {each.partition}
@@ -114,9 +132,9 @@ function HangingOnes() {
                 {formatDuration(each.silentForMs)} ago, {formatTime(each.lastTimestamp)}
               </td>
               <td className="amount">{each.producerId}</td>
-              {mayChange && (
+              {abort && (
                 <td>
-                  <button type="button" className="button small" onClick={() => setEnding(each)}>
+                  <button type="button" className="button small" onClick={() => abort(each)}>
                     Abort
                   </button>
                 </td>
@@ -125,9 +143,6 @@ function HangingOnes() {
           ))}
         </tbody>
       </ScrollableTable>
-      {ending !== undefined && (
-        <EndTransaction hanging={ending} done={() => void refetch()} close={() => setEnding(undefined)} />
-      )}
     </>
   );
 }
