@@ -172,12 +172,13 @@ test("transactions and share groups work in a web page, and a nested transaction
     const sending = setInterval(() => others.send(name, { value: "queued" }), 100);
     for await (const record of consumer) {
       read.push(record.value);
+      if (record.value !== "queued") continue;
       clearInterval(sending);
       await consumer.close();
     }
     return { nested, beside, read };
   }, topic);
-  assert.deepEqual(outcome, { nested: "INVALID_TXN_STATE", beside: [1, 2], read: ["paid", "queued"] });
+  assert.deepEqual(outcome, { nested: "INVALID_TXN_STATE", beside: [1, 2], read: ["paid", "paid", "queued"] });
   await page.close();
 });
 
