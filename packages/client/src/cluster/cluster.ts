@@ -249,13 +249,7 @@ export class Cluster {
     if (target === "any") return this.#sendToAny(deadline, purpose, "connection", async (connection) => connection);
     const address = await this.addressOf(target, deadline);
     try {
-      deadline.check();
-      // An open connection needs no timer.
-      const open = connections.opened(address, purpose);
-      return (
-        open ??
-        (await deadline.within(connections.to(address, purpose), `${formatBrokerAddress(address)} did not respond`))
-      );
+      return await deadline.within(connections.to(address, purpose), `${formatBrokerAddress(address)} did not respond`);
     } catch (error) {
       this.#forgetCoordinator(target);
       throw error;

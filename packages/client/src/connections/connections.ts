@@ -104,12 +104,6 @@ export class ConnectionPool {
     return entry.opening;
   }
 
-  /** Returns what `to` would resolve with at once; undefined if it has to connect. */
-  opened(address: BrokerAddress, purpose: ConnectionPurpose = "requests"): BrokerConnection | undefined {
-    const connection = this.latest(address, purpose);
-    return this.#isClosed || connection?.isRetired !== false ? undefined : connection;
-  }
-
   #addEntry(key: string, address: BrokerAddress): PoolEntry {
     const backoff = new Backoff(this.#world, address.url === undefined ? reconnectBackoffMs : gatewayBackoffMs);
     const entry = { address, backoff, opening: undefined, ending: undefined, openingSinceMs: 0, connection: undefined };
