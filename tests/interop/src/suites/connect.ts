@@ -182,7 +182,7 @@ export const connectSuites: readonly Suite[] = [
         name: "view-migrations",
         needs: ["postgres-server"],
         short: {
-          only: /a wider type|a replaced column|earlier type|a quiet table loses|a temporary column|during the snapshot/,
+          only: /a wider type|a replaced column|during the snapshot/,
         },
       },
     ],
