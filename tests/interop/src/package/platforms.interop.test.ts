@@ -78,5 +78,6 @@ test("the launcher of a clone runs a package's command on Windows", async () => 
   const hash = createHash("sha256").update(lock).digest("hex");
   writeFileSync(join(clone, "node_modules/.samsa-installed"), hash);
   writeFileSync(join(clone, "dist/hello.js"), "console.log(process.platform)");
-  assert.match(await runWithFiles(clone, [...wine, "tools/run.mjs", "--bin", "hello"]), /^win32/);
+  // On a machine without fonts, wine first prints a warning of its own.
+  assert.match(await runWithFiles(clone, [...wine, "tools/run.mjs", "--bin", "hello"]), /(?:^|\n)win32\n$/);
 });
