@@ -81,6 +81,8 @@ export async function runWholeBench(words: readonly string[]): Promise<void> {
   install(["kafka"]);
   bundleSamsa();
   using ballast = isShort ? undefined : new PageCacheBallast();
+  // The first filling takes up to a minute, in which a broker could lose its session.
+  ballast?.fill();
   await using started = new AsyncDisposableStack();
   const participants: Participant[] = [];
   for (const { key, kind, settings, warmUpShare, does } of nodes.filter(({ does }) => chosen.some(does))) {
