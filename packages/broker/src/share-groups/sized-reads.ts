@@ -21,7 +21,7 @@ export interface WantedRecords {
 
 export class SizedReads {
   readonly #partition: Pick<HostedPartition, "read">;
-  /** In the last read. */
+  /** The average of the last read. */
   #bytesPerOffset = Number.POSITIVE_INFINITY;
 
   constructor(partition: Pick<HostedPartition, "read">) {

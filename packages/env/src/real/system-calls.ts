@@ -69,7 +69,7 @@ function bind(ffi: typeof import("node:ffi")): ZeroCopySystemCalls {
   const offset = new BigInt64Array(1);
   const vector = new BigUint64Array(2);
   const mark = Buffer.alloc(6);
-  /** The first of its five counts is that of the cached pages. */
+  /** The five counts of `cachestat`, which begin with the cached pages. */
   const cacheStatus = new BigUint64Array(5);
   let residency = new Uint8Array(0);
   return {

@@ -80,7 +80,7 @@ export class BatchResponseHandler {
     const { queue, batch } = sent;
     if (response !== undefined && (error === errorCode.NONE || error === errorCode.DUPLICATE_SEQUENCE_NUMBER)) {
       batch.logStartOffset = response.logStartOffset;
-      // The broker has read this request, but that of an earlier try may still wait in another socket.
+      // The broker has read this request, but the request of an earlier try may still wait in another socket.
       if (batch.attempts === 0) batch.writer.recycle();
       this.arrived(sent, response);
       return;
