@@ -6,6 +6,7 @@ import { TestStore, topicId } from "../store/test-store.ts";
 import { buildTestBatch, TestLog } from "../test-log.ts";
 import { batchKeysMax } from "./batch-keys.ts";
 import { hashKey } from "./key-hash.ts";
+import { pageBytes } from "./key-run.ts";
 import { compactLog, indexedConfig, searchKey, untilIndexed } from "./test-keys.ts";
 
 const config = { ...indexedConfig, segmentBytes: 1 << 30, indexIntervalBytes: 4096 };
@@ -40,7 +41,7 @@ test("the hash of a key never changes, and depends on the seed and on every byte
   assert.strictEqual(new Set(hashes).size, 12);
 });
 
-test("at ten times the records, a start reads no more, and a key's last record at most twice as much", async () => {
+test("at ten times the records, a start reads no more, and a key's last record at most three more pages", async () => {
   const costs = async (batches: number) => {
     const t = await filled(batches);
     await t.restart();
@@ -62,7 +63,8 @@ test("at ten times the records, a start reads no more, and a key's last record a
   };
   const { small, large } = await assertGrowth(23, costs, { startBytes: "constant", lastBytes: "linear" });
   // A lookup reads one page of each run, and their number is logarithmic.
-  assert(large.lastBytes <= 2 * small.lastBytes, `${small.lastBytes} and ${large.lastBytes} bytes for one record`);
+  const seen = `${small.lastBytes} and ${large.lastBytes} bytes for one record`;
+  assert(small.lastBytes <= 2 * pageBytes && large.lastBytes <= small.lastBytes + 3 * pageBytes, seen);
 });
 
 test("a history reads little more than its records from large batches", async () => {
