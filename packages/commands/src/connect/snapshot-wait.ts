@@ -36,12 +36,13 @@ export async function waitForSnapshot(
   const print = createProgressPrinter(terminal);
   let hasBegun = false;
   for (let poll = 0; ; poll++, await sleep(pollIntervalMs)) {
+    // In this order, the snapshots are no older than the lag.
+    const [source] = await connectorsNamed(service, [name]);
     const {
       tables,
       unfinished,
       unseen = [],
     } = await service.request<SourceSnapshots>("GET", `${connectorPath(name)}/snapshots`);
-    const [source] = await connectorsNamed(service, [name]);
     const state = source && mostSevereConnectorState(source);
     if (source === undefined || state === "FAILED" || state === "STOPPED" || state === "PAUSED") return undefined;
     retryingPolls = state === "RESTARTING" ? retryingPolls + 1 : 0;

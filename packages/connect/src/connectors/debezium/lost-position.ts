@@ -76,6 +76,9 @@ export async function* readAgainIfPositionLost<Given extends Context>(
   };
   for await (const batch of read({ ...context, offsetOf })) {
     yield batch;
-    replaced.add(JSON.stringify(batch.partition));
+    const partition = JSON.stringify(batch.partition);
+    // The lost position says that the snapshot is finished. So it must be gone before the source reports its lag.
+    if (!replaced.has(partition)) await context.waitUntilCommitted?.();
+    replaced.add(partition);
   }
 }
