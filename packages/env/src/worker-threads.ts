@@ -24,9 +24,9 @@ export interface WorkerThreads<Request, Response> {
   readonly busyMs: number;
   /**
    * Counts work of this size that the event loop could do itself. Returns true if the process is busy and a thread is
-   * ready for it. `isCheap`: handing the work over takes nearly as long as doing it, which only pays with spare cores.
+   * ready for it. `coresMin`: with fewer cores, handing this work over does not pay.
    */
-  shouldOffload(bytes: number, isCheap?: boolean): boolean;
+  shouldOffload(bytes: number, coresMin: number): boolean;
   /**
    * Calls `handle` with the concatenated `inputs`, which must not change until `done` is called. The response is
    * undefined if the thread has died or could not start; the caller must then do the work itself.

@@ -90,13 +90,21 @@ test("a small batch of an idle partition stays on the event loop while the threa
 
 test("without a spare core, a batch leaves the event loop if its decompression costs more than handing it over", async () => {
   const threads = new BatchThreads((await TestLog.open()).world);
-  threads.workers.shouldOffload = (_, isCheap) => isCheap !== true;
+  threads.workers.shouldOffload = (_, coresMin) => coresMin <= 2;
   const offloaded = (value: string) =>
     codecs.filter((codec) => threads.shouldValidate(buildTestBatch({ values: [value], compression: codec }), false));
   const { GZIP, SNAPPY, ZSTD } = compression;
   assert.deepStrictEqual(offloaded(randomBytes(1000).toString("hex")), [GZIP, ZSTD]);
   assert.deepStrictEqual(offloaded(randomBytes(3000).toString("hex")), [GZIP, SNAPPY, ZSTD]);
   assert.deepStrictEqual(offloaded(randomBytes(100_000).toString("hex")), [GZIP, SNAPPY, ZSTD]);
+});
+
+test("with one core, a batch goes to a thread only if it would leave the event loop anyway", async () => {
+  const threads = new BatchThreads((await TestLog.open()).world);
+  threads.workers.shouldOffload = (_, coresMin) => coresMin <= 1;
+  const isOffloaded = (bytes: number) =>
+    threads.shouldValidate(buildTestBatch({ values: ["a".repeat(bytes)], compression: compression.GZIP }), false);
+  assert.deepStrictEqual([isOffloaded(400_000), isOffloaded(600_000)], [false, true]);
 });
 
 test("a real thread confirms batches of every codec, and decompresses a large one within its limit", async (context) => {

@@ -7,7 +7,7 @@
 import { type Clock, type ThreadPoolCallback, toError, type WorkerThreads, type World } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import { compression, recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
-import { decompressionMs } from "../batches/batch-decompression.ts";
+import { decompressionMs, wouldDecompressionBlock } from "../batches/batch-decompression.ts";
 import {
   type BatchRequest,
   type BatchResponse,
@@ -68,7 +68,7 @@ export class BatchThreads {
       records.length >= recordBatchHeaderBytes &&
       recordBatch.compressionCode(records, 0) !== compression.NONE &&
       recordBatch.sizeInBytes(records, 0) === records.length &&
-      this.workers.shouldOffload(records.length, isCheap(records)) &&
+      this.workers.shouldOffload(records.length, coresForThread(records)) &&
       !(isPartitionIdle && records.length <= smallBatchBytesMax && this.workers.hasBacklog)
     );
   }
@@ -97,7 +97,12 @@ export class BatchThreads {
   }
 }
 
-/** The content is left out, because a frame of lz4 or zstd may declare a hundred times its real size. */
-function isCheap(batch: Buffer): boolean {
-  return decompressionMs(batch, 0) <= handOverMs + batch.length / handOverBytesPerMs;
+/** Returns the number of cores from which a thread should validate the batch. */
+function coresForThread(batch: Buffer): number {
+  // The content is left out, because a frame of lz4 or zstd may declare a hundred times its real size.
+  const isCheap = decompressionMs(batch, 0) <= handOverMs + batch.length / handOverBytesPerMs;
+  // Beside a busy event loop, the network and the disk's writeback use much of the second core.
+  if (isCheap) return 3;
+  // Such a batch leaves the loop in any case. A worker thread reuses its memory, and parses the records in its own cache.
+  return wouldDecompressionBlock(batch) ? 1 : 2;
 }

@@ -50,7 +50,7 @@ function open(context: TestContext, program = testProgram) {
 test("threads start with the first jobs, stay within their limit, and end when they are idle", async (context) => {
   const { workers, run, warnings, passMinute } = open(context);
   workers.threadsMax = 2;
-  assert.equal(workers.shouldOffload(1000), false);
+  assert.equal(workers.shouldOffload(1000, 2), false);
   assert.equal(workers.threadCount, 0);
   const texts = Array.from({ length: 100 }, (_, index) => `${index}`.repeat(index === 50 ? 1_500_000 : index));
   assert.deepEqual(
@@ -95,13 +95,13 @@ test("jobs are returned if the entry file is missing, and after the threads were
 test("a busy process with several cores offloads work as soon as a thread has started", async (context) => {
   const { workers, run, pass } = open(context);
   const hasCores = availableParallelism() > 1;
-  workers.shouldOffload(1e7);
+  workers.shouldOffload(1e7, 2);
   for (const start = process.cpuUsage(); process.cpuUsage(start).user < 70_000;);
   pass(100);
-  assert.deepEqual([workers.shouldOffload(1), workers.threadCount], [false, hasCores ? 1 : 0]);
+  assert.deepEqual([workers.shouldOffload(1, 2), workers.threadCount], [false, hasCores ? 1 : 0]);
   await run("echo", "a");
-  assert.equal(workers.shouldOffload(1), hasCores);
-  assert.equal(workers.shouldOffload(1, true), availableParallelism() > 2, "cheap work needs a third core");
+  assert.equal(workers.shouldOffload(1, 2), hasCores);
+  assert.equal(workers.shouldOffload(1, 3), availableParallelism() > 2);
   const jobs = Array.from({ length: 20 }, () => run("echo", "a"));
   assert(workers.hasBacklog);
   await Promise.all(jobs);

@@ -43,9 +43,8 @@ export class RealWorkerThreads<Request, Response> implements WorkerThreads<Reque
     return this.#waiting.length > 0;
   }
 
-  shouldOffload(bytes: number, isCheap = false): boolean {
-    // Beside a busy event loop, the network and the disk's writeback use much of the second core.
-    if (this.#cores <= (isCheap ? 2 : 1) || !this.#load.isBusy(bytes, this.#clock.monotonicMs())) return false;
+  shouldOffload(bytes: number, coresMin: number): boolean {
+    if (this.#cores < coresMin || !this.#load.isBusy(bytes, this.#clock.monotonicMs())) return false;
     if (this.#threads.length === 0) this.#start();
     return this.#threads[0]?.isReady === true;
   }
