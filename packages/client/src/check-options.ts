@@ -87,11 +87,11 @@ export function checkOptions<Options extends object>(
 ): void {
   if (!isObject(options))
     throw new KafkaError("BAD_OPTION", `${caller} expects an object with options, not ${formatOptionValue(options)}`);
-  for (const [name, value] of Object.entries(options))
-    if (value !== undefined && !Object.hasOwn(rules, name))
+  const values = options as Readonly<Record<string, unknown>>;
+  for (const name of Object.keys(values))
+    if (values[name] !== undefined && !Object.hasOwn(rules, name))
       throw new KafkaError("BAD_OPTION", `${caller} has no option ${name}${suggestName(name, Object.keys(rules))}`);
-  for (const [name, rule] of Object.entries<OptionValidationRule>(rules))
-    checkOption(caller, name, (options as Readonly<Record<string, unknown>>)[name], rule);
+  for (const name in rules) checkOption(caller, name, values[name], rules[name]);
 }
 
 /** For the calls that take only the limits of a wait. */

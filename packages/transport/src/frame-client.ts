@@ -264,6 +264,8 @@ class ClientConnection implements ConnectionOwner, FrameReceiver {
       const parts = encode(correlationId);
       this.#waiting.push({ correlationId, resolve, reject });
       writer.send(parts);
+      // Waiting for further requests would cost a single one a turn of the event loop.
+      if (this.#waiting.length === 1) writer.flush();
     });
   }
 }

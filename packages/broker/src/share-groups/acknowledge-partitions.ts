@@ -70,13 +70,11 @@ export function acknowledgeSharePartitions(
     if (share === undefined) return response(errorCode.UNKNOWN_TOPIC_OR_PARTITION);
     return response(await share.acknowledge(memberId, acknowledgements));
   };
-  return Promise.all(
-    request.topics.flatMap(({ topicId, partitions }) =>
-      partitions.map(({ partitionIndex, acknowledgementBatches }) =>
-        one(topicId, partitionIndex, acknowledgementBatches),
-      ),
-    ),
-  );
+  const acknowledging: Promise<AcknowledgedPartition>[] = [];
+  for (const { topicId, partitions } of request.topics)
+    for (const { partitionIndex, acknowledgementBatches } of partitions)
+      acknowledging.push(one(topicId, partitionIndex, acknowledgementBatches));
+  return Promise.all(acknowledging);
 }
 
 /** Returns undefined if any batch is malformed: then none is applied. */

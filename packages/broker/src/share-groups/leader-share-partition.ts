@@ -163,11 +163,10 @@ export class LeaderSharePartition {
     this.#wake();
   }
 
-  acquire(request: Omit<AcquireRecordsRequest, "nowMs">): AcquiredRecords[] {
+  acquire(request: AcquireRecordsRequest): AcquiredRecords[] {
     if (this.#state === undefined || this.#isOver) return [];
-    const nowMs = this.#context.clock.monotonicMs();
-    const acquired = this.#state.acquire({ ...request, nowMs });
-    if (acquired.length > 0) this.#setLockTimer(nowMs + this.settings().lockMs);
+    const acquired = this.#state.acquire(request);
+    if (acquired.length > 0) this.#setLockTimer(request.nowMs + this.settings().lockMs);
     return acquired;
   }
 

@@ -115,13 +115,13 @@ export class ShareFetchExchange {
         partitionIndex: share.partition,
         errorCode: share.error,
         acknowledgeErrorCode: before?.error ?? errorCode.NONE,
-        ...leaders.forError(share.error === errorCode.NONE ? (before?.error ?? 0) : share.error, share.led, share),
         records: [...share.parts],
         acquiredRecords: share.acquired.map(({ first, last, deliveryCount }) => ({
           firstOffset: first,
           lastOffset: last,
           deliveryCount,
         })),
+        ...leaders.forError(share.error === errorCode.NONE ? (before?.error ?? 0) : share.error, share.led, share),
       });
     }
     // Java's client discards the acknowledgements of a partition that the response does not include.
@@ -134,7 +134,7 @@ export class ShareFetchExchange {
       });
     return {
       acquisitionLockTimeoutMs: this.#services.shareGroups.settingsOf(this.#session.groupId).lockMs,
-      responses: Array.from(topics, ([topicId, partitions]) => ({ topicId, partitions })),
+      responses: [...topics].map(([topicId, partitions]) => ({ topicId, partitions })),
       nodeEndpoints: leaders.endpoints,
     };
   }

@@ -78,7 +78,7 @@ export class ShareFetchOperation implements PartitionWaiter, SharePartitionWaite
   async begin(): Promise<void> {
     const { session, maxWaitMs, maxRecords, maxBytes } = this.#options;
     const targets = rotated([...session.partitions.values()], session.epoch);
-    this.#shares = targets.flatMap((target) => this.#shareOf(target) ?? []);
+    this.#shares = targets.map((target) => this.#shareOf(target)).filter((share) => share !== undefined);
     const loading = this.#shares.filter(({ isLoaded }) => !isLoaded);
     if (loading.length > 0) await this.#load(loading);
     if (this.#isOver) return;
@@ -258,6 +258,7 @@ export class ShareFetchOperation implements PartitionWaiter, SharePartitionWaite
     const { session, batchSize, isExact } = this.#options;
     const acquired = share.acquire({
       member: session.memberId,
+      nowMs: this.#services.world.clock.monotonicMs(),
       fetchOffset: offset,
       batches,
       aborted: abortedOffsetRanges(batches, read.abortedTransactions),
@@ -275,13 +276,21 @@ export class ShareFetchOperation implements PartitionWaiter, SharePartitionWaite
     const slice = (batch: Buffer) => slicer.slice(`${share.key.topicId}:${share.key.partition}`, batch, range);
     const parts = batchBytesInRange(batches, range, slice);
     share.partition.traffic.bytesOut += parts.reduce((sum, part) => sum + part.length, 0);
-    return { ...empty, parts, acquired, release: () => read.release() };
+    return Object.assign(empty, { parts, acquired, release: () => read.release() });
   }
 }
 
 function emptyResult({ key, partition }: LeaderSharePartition): ShareFetchPartitionResult {
   const error = partition.checkLeader(-1);
-  return { ...key, error, led: partition, parts: [], acquired: [], release: nothing };
+  return {
+    topicId: key.topicId,
+    partition: key.partition,
+    error,
+    led: partition,
+    parts: [],
+    acquired: [],
+    release: nothing,
+  };
 }
 
 /** The offset up to which members may read. */

@@ -24,14 +24,15 @@ export class PendingAcknowledgements {
     pending.acknowledgements.add(range);
   }
 
-  /** Whether all acknowledgements belong to these partitions. */
+  /** Whether all acknowledgements belong to these partitions, which must be distinct. */
   isOnlyOf(partitions: readonly PartitionWithTopicId[]): boolean {
-    const keys = new Set(partitions.map(topicIdPartitionKey));
-    return [...this.#byPartition.keys()].every((key) => keys.has(key));
+    return (
+      partitions.filter((each) => this.#byPartition.has(topicIdPartitionKey(each))).length === this.#byPartition.size
+    );
   }
 
   take(): PartitionAcknowledgements[] {
-    const all = Array.from(this.#byPartition.values(), ({ partition, acknowledgements }) => ({
+    const all = [...this.#byPartition.values()].map(({ partition, acknowledgements }) => ({
       partition,
       ranges: acknowledgements.ranges,
     }));

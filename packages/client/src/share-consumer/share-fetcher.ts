@@ -133,9 +133,9 @@ export class ShareFetcher {
   /** Called when there may be something to fetch. */
   wake(): void {
     if (!this.#isHungry) return;
-    const brokers = new Set(this.#readable().map(({ leader }) => leader));
-    if (this.#turn === undefined || !brokers.has(this.#turn)) [this.#turn] = brokers;
-    for (const broker of brokers) {
+    const readable = this.#readable();
+    if (this.#turn === undefined || !readable.has(this.#turn)) [this.#turn] = readable.keys();
+    for (const broker of readable.keys()) {
       const leader = this.#leaders.get(broker) ?? this.#meet(broker);
       leader.wake();
     }
@@ -162,24 +162,29 @@ export class ShareFetcher {
   #partitionsToFetch(broker: number): readonly PartitionWithTopicId[] {
     const isItsTurn = this.#options.settings.acquireMode === "batch_optimized" || this.#turn === broker;
     if (!this.#isHungry || !isItsTurn || this.#options.recordsWanted() === 0) return [];
-    return this.#readable().flatMap(({ leader, partition }) => (leader === broker ? partition : []));
+    return this.#readable().get(broker) ?? [];
   }
 
   #passTurn(broker: number): void {
-    const brokers = [...new Set(this.#readable().map(({ leader }) => leader))];
+    const brokers = [...this.#readable().keys()];
     this.#turn = brokers[(brokers.indexOf(broker) + 1) % brokers.length];
     this.wake();
   }
 
-  /** The partitions that can be read now, with their leaders. */
-  #readable(): { readonly leader: number; readonly partition: ReadPartition }[] {
+  /** The partitions that can be read now, by their leaders. */
+  #readable(): Map<number, ReadPartition[]> {
     const { cluster } = this.#options;
-    return [...this.#partitions.values()].flatMap((partition) => {
-      if (partition.hasFailed || this.#refused.has(partition)) return [];
+    const byLeader = new Map<number, ReadPartition[]>();
+    for (const partition of this.#partitions.values()) {
+      if (partition.hasFailed || this.#refused.has(partition)) continue;
       const leader = this.#leaderOf(partition);
       if (leader < 0 || cluster.isOld) this.#refused.requestLeaders();
-      return leader < 0 ? [] : [{ leader, partition }];
-    });
+      if (leader < 0) continue;
+      const led = byLeader.get(leader);
+      if (led === undefined) byLeader.set(leader, [partition]);
+      else led.push(partition);
+    }
+    return byLeader;
   }
 
   /** Returns -1 if there is no leader. */

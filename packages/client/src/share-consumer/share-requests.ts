@@ -79,13 +79,6 @@ export async function sendShareFetch(
   const recordsMax = isLimited ? recordsWanted : settings.recordsMax;
   // Before Kafka 4.2 such a fetch still acquires whole batches.
   const acquireMode = isLimited ? "record_limit" : settings.acquireMode;
-  const limits = {
-    maxWaitMs: waitMsMax,
-    minBytes: settings.fetchBytesMin,
-    maxBytes: settings.fetchBytesMax,
-    maxRecords: recordsMax,
-    batchSize: recordsMax,
-  };
   const api = settings.acquireMode === "record_limit" ? { ...fetchApi, lowestVersion: renewVersion } : fetchApi;
   const response = await cluster.send(
     { broker },
@@ -93,25 +86,28 @@ export async function sendShareFetch(
     (version) => ({
       groupId,
       memberId,
-      ...session,
-      ...limits,
-      ...(version >= renewVersion ? { shareAcquireMode: acquireModes[acquireMode] } : {}),
+      shareSessionEpoch: session.shareSessionEpoch,
+      topics: session.topics,
+      forgottenTopicsData: session.forgottenTopicsData,
+      maxWaitMs: waitMsMax,
+      minBytes: settings.fetchBytesMin,
+      maxBytes: settings.fetchBytesMax,
+      maxRecords: recordsMax,
+      batchSize: recordsMax,
+      shareAcquireMode: acquireModes[version >= renewVersion ? acquireMode : "batch_optimized"],
     }),
     { deadline, purpose: `fetches of consumer ${settings.number}`, requestTimeoutMs: waitMsMax + responseMsMax },
   );
   checkWhole(response, "ShareFetch");
   await importClientModule(async () => loadCodecs(response));
-  const partitions = new Map(
-    response.responses.flatMap(({ topicId, partitions: ofTopic }) =>
-      ofTopic.map((data) => [topicIdPartitionKey({ topicId, partition: data.partitionIndex }), data] as const),
-    ),
-  );
-  const errors = new Map(
-    Array.from(partitions, ([key, { acknowledgeErrorCode, acknowledgeErrorMessage }]) => [
-      key,
-      errorOfCode(acknowledgeErrorCode, acknowledgeErrorMessage),
-    ]),
-  );
+  const partitions = new Map<string, ShareFetchResponsePartitionData>();
+  const errors = new Map<string, KafkaError | undefined>();
+  for (const { topicId, partitions: ofTopic } of response.responses)
+    for (const data of ofTopic) {
+      const key = topicIdPartitionKey({ topicId, partition: data.partitionIndex });
+      partitions.set(key, data);
+      errors.set(key, errorOfCode(data.acknowledgeErrorCode, data.acknowledgeErrorMessage));
+    }
   return { partitions, errors, lockMs: response.acquisitionLockTimeoutMs };
 }
 

@@ -44,7 +44,7 @@ export interface ShareSessionFetchRequest extends ShareSessionRequest {
 
 export class ShareSession {
   #epoch = openingEpoch;
-  #partitions: ReadonlyMap<string, PartitionWithTopicId> = new Map();
+  #partitions: readonly PartitionWithTopicId[] = [];
 
   get isOpen(): boolean {
     return this.#epoch !== openingEpoch;
@@ -56,14 +56,19 @@ export class ShareSession {
     acknowledged: readonly PartitionAcknowledgements[],
   ): ShareSessionFetchRequest {
     const before = this.#partitions;
-    const now = new Map(requested.map((partition) => [topicIdPartitionKey(partition), partition]));
-    this.#partitions = now;
+    if (requested.length === before.length && requested.every((partition, at) => partition === before[at]))
+      return { shareSessionEpoch: this.#epoch, topics: byTopicId(acknowledged, named), forgottenTopicsData: [] };
+    this.#partitions = requested;
+    const [keysBefore, keysNow] = [
+      new Set(before.map(topicIdPartitionKey)),
+      new Set(requested.map(topicIdPartitionKey)),
+    ];
     const acknowledgedKeys = new Set(acknowledged.map(({ partition }) => topicIdPartitionKey(partition)));
     const added = requested.filter(
       (partition) =>
-        !before.has(topicIdPartitionKey(partition)) && !acknowledgedKeys.has(topicIdPartitionKey(partition)),
+        !keysBefore.has(topicIdPartitionKey(partition)) && !acknowledgedKeys.has(topicIdPartitionKey(partition)),
     );
-    const gone = [...before.values()].filter((partition) => !now.has(topicIdPartitionKey(partition)));
+    const gone = before.filter((partition) => !keysNow.has(topicIdPartitionKey(partition)));
     return {
       shareSessionEpoch: this.#epoch,
       topics: byTopicId([...acknowledged, ...added.map((partition) => ({ partition, ranges: [] }))], named),
@@ -89,7 +94,7 @@ export class ShareSession {
 
   lost(): void {
     this.#epoch = openingEpoch;
-    this.#partitions = new Map();
+    this.#partitions = [];
   }
 }
 
@@ -109,5 +114,5 @@ function byTopicId<Each extends { readonly partition: PartitionWithTopicId }, Pa
   partitionOf: (each: Each) => Partition,
 ): TopicWith<Partition>[] {
   const grouped = Map.groupBy(all, ({ partition }) => partition.topicId);
-  return Array.from(grouped, ([topicId, ofTopic]) => ({ topicId, partitions: ofTopic.map(partitionOf) }));
+  return [...grouped].map(([topicId, ofTopic]) => ({ topicId, partitions: ofTopic.map(partitionOf) }));
 }

@@ -29,7 +29,7 @@ export interface HeaderToWrite {
 
 export interface FinishBatchOptions {
   readonly compression: Compression;
-  readonly compressionLevel?: number;
+  readonly compressionLevel?: number | undefined;
   /** -1 if there is none. */
   readonly producerId: number;
   readonly producerEpoch: number;

@@ -12,7 +12,12 @@ import { type ShareFetchRequest, shareFetchRequest } from "@samsa/protocol/messa
 import { shareFetchResponse } from "@samsa/protocol/messages/share-fetch-response";
 import { ShareFetchExchange } from "../../share-groups/share-fetch-exchange.ts";
 import { shareRequestError } from "../../share-groups/share-request-error.ts";
-import { type ShareSession, type ShareSessions, specialShareSessionEpoch } from "../../share-groups/share-sessions.ts";
+import {
+  type ShareSession,
+  type ShareSessions,
+  specialShareSessionEpoch,
+  type TopicIdPartition,
+} from "../../share-groups/share-sessions.ts";
 import type { ClientConnection } from "../client-connection.ts";
 import { defineHandler } from "../handler.ts";
 
@@ -57,9 +62,9 @@ function sessionOf(
 ): ShareSession | number {
   const { shareSessionEpoch: epoch, topics } = request;
   const [groupId, memberId] = [request.groupId ?? "", request.memberId ?? ""];
-  const requested = topics.flatMap(({ topicId, partitions }) =>
-    partitions.map(({ partitionIndex }) => ({ topicId, partition: partitionIndex })),
-  );
+  const requested: TopicIdPartition[] = [];
+  for (const { topicId, partitions } of topics)
+    for (const { partitionIndex } of partitions) requested.push({ topicId, partition: partitionIndex });
   if (epoch === specialShareSessionEpoch.first) {
     const hasAcknowledgements = topics.some(({ partitions }) =>
       partitions.some((each) => each.acknowledgementBatches.length > 0),
@@ -69,11 +74,8 @@ function sessionOf(
   const session = sessions.use(groupId, memberId, epoch);
   if (typeof session === "number" || epoch === specialShareSessionEpoch.last) return session;
   session.add(requested);
-  session.forget(
-    request.forgottenTopicsData.flatMap(({ topicId, partitions }) =>
-      partitions.map((partition) => ({ topicId, partition })),
-    ),
-  );
+  for (const { topicId, partitions } of request.forgottenTopicsData)
+    session.forget(partitions.map((partition) => ({ topicId, partition })));
   if (sessions.hasRoomFor(session)) return session;
   sessions.close(session);
   return errorCode.SHARE_SESSION_NOT_FOUND;

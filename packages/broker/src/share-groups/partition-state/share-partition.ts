@@ -160,7 +160,9 @@ export class SharePartition {
   }
 
   /** Acquires records that were delivered before. */
-  #acquireAgain({ batches, fetchOffset, recordsMax, isExact, ...request }: AcquireRecordsRequest): AcquiredRecords[] {
+  #acquireAgain(request: AcquireRecordsRequest): AcquiredRecords[] {
+    const { batches, fetchOffset, recordsMax, isExact } = request;
+    if (fetchOffset >= this.#endOffset) return [];
     const acquired: AcquiredRecords[] = [];
     const last = batches.at(-1)?.last ?? -1;
     let room = recordsMax;
@@ -181,7 +183,8 @@ export class SharePartition {
   }
 
   /** Acquires records for the first time. */
-  #acquireFresh({ batches, batchSize, isExact, ...request }: AcquireRecordsRequest, recordsMax: number) {
+  #acquireFresh(request: AcquireRecordsRequest, recordsMax: number) {
+    const { batches, batchSize, isExact } = request;
     const room = Math.min(recordsMax, this.#freeLocks());
     const next = batches.find(({ last }) => last >= this.#endOffset);
     if (room <= 0 || next === undefined) return [];
@@ -231,13 +234,14 @@ export class SharePartition {
     acknowledgements: readonly Acknowledgement[],
     nowMs: number,
   ): RecordStateChange[] | number {
-    const parts = acknowledgements.flatMap(rangesByType).filter(({ last }) => last >= this.#startOffset);
+    const parts = rangesByType(acknowledgements).filter(({ last }) => last >= this.#startOffset);
     for (const part of parts) {
       const error = this.#errorOf(member, part);
       if (error !== errorCode.NONE) return error;
     }
     const changed: RecordStateChange[] = [];
-    for (const { type, ...range } of parts) {
+    for (const range of parts) {
+      const { type } = range;
       const state = type === acknowledgeType.reject ? this.#failedState : stateOfType.get(type);
       if (state === undefined) {
         this.#runs.update(this.#fromStart(range), (run) => ({ ...run, lockEndsMs: nowMs + this.#settings().lockMs }));
@@ -387,14 +391,16 @@ function lastOfBatch(batches: readonly OffsetRange[], offset: number): number {
 }
 
 /** Merges adjacent records with the same type. */
-function rangesByType({ first, last, types }: Acknowledgement): (OffsetRange & { readonly type: number })[] {
-  const [only = -1] = types;
-  if (types.length <= 1) return [{ first, last, type: only }];
+function rangesByType(acknowledgements: readonly Acknowledgement[]): (OffsetRange & { readonly type: number })[] {
   const ranges: { first: number; last: number; type: number }[] = [];
-  for (const [at, type] of types.entries()) {
-    const before = ranges.at(-1);
-    if (before?.type === type) before.last = first + at;
-    else ranges.push({ first: first + at, last: first + at, type });
+  for (const { first, last, types } of acknowledgements) {
+    if (types.length <= 1) ranges.push({ first, last, type: types[0] ?? -1 });
+    else
+      for (const [at, type] of types.entries()) {
+        const before = at === 0 ? undefined : ranges.at(-1);
+        if (before?.type === type) before.last = first + at;
+        else ranges.push({ first: first + at, last: first + at, type });
+      }
   }
   return ranges;
 }

@@ -39,13 +39,10 @@ export function buildProduceRequest(
   sent: readonly SentBatch[],
   { acks, timeoutMs, transactionalId }: ProduceOptions,
 ): RequestBuilder<ProduceRequest> {
-  const topicData = Array.from(
-    Map.groupBy(sent, ({ queue }) => queue.topic),
-    ([name, ofTopic]) => ({
-      name,
-      partitionData: ofTopic.map(({ queue, records }) => ({ index: queue.partition, records })),
-    }),
-  );
+  const topicData = [...Map.groupBy(sent, ({ queue }) => queue.topic)].map(([name, ofTopic]) => ({
+    name,
+    partitionData: ofTopic.map(({ queue, records }) => ({ index: queue.partition, records })),
+  }));
   return () => ({ transactionalId: transactionalId ?? null, acks, timeoutMs, topicData });
 }
 

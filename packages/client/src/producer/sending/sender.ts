@@ -163,9 +163,13 @@ export class ProduceRequestSender {
     for (let round = 0; round < roundsMax; round++) {
       const byLeader = this.#dueByLeader(candidates, nowMs);
       if (byLeader.size === 0) break;
-      for (const [leader, queues] of byLeader) this.#sendTo(leader, queues);
-      // Batches behind a retry would probably fail with it, and could then no longer be trimmed or renumbered.
-      candidates = [...byLeader.values()].flat().filter(({ inFlight }) => inFlight[0]?.attempts === 0);
+      const served: PartitionQueue[] = [];
+      for (const [leader, queues] of byLeader) {
+        this.#sendTo(leader, queues);
+        // Batches behind a retry would probably fail with it, and could then no longer be trimmed or renumbered.
+        for (const queue of queues) if (queue.inFlight[0]?.attempts === 0) served.push(queue);
+      }
+      candidates = served;
     }
     for (const { open, line } of this.#listed) open?.nextSentMs(line.first?.sentMs ?? nowMs, settings.ageStepMs);
   }
@@ -240,13 +244,16 @@ export class ProduceRequestSender {
   /** Returns undefined if the compression has failed. */
   #recordsOf(queue: PartitionQueue, batch: ProducerBatch): Buffer | undefined {
     const { settings } = this.#options;
+    const { identity } = batch;
     const codec =
       settings.compressionOf?.(batch.topic, batch.writer.sizeInBytes) ?? (batch.settings ?? settings).compression;
     try {
       return batch.writer.finish({
         compression: compression[compressionNames[codec]],
-        ...(settings.compressionLevel === undefined ? {} : { compressionLevel: settings.compressionLevel }),
-        ...(batch.identity ?? { producerId: -1, producerEpoch: -1, baseSequence: -1 }),
+        compressionLevel: settings.compressionLevel,
+        producerId: identity?.producerId ?? -1,
+        producerEpoch: identity?.producerEpoch ?? -1,
+        baseSequence: identity?.baseSequence ?? -1,
         isTransactional: settings.transactionalId !== undefined,
       });
     } catch (cause) {
