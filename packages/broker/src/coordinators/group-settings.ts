@@ -23,7 +23,7 @@ export function readGroupSettings(broker: BrokerConfig, configurations: Configur
     shareInitializeRetryMs: broker.number("group.share.initialize.retry.interval.ms"),
     consumerGroup: (groupId) => heartbeatSettings("consumer", groupId, broker, configurations),
     streamsGroup: (groupId) => streamsGroupSettings(groupId, broker, configurations),
-    shareGroup: (groupId) => heartbeatSettings("share", groupId, broker, configurations),
+    shareGroup: (groupId) => shareGroupSettings(groupId, broker, configurations),
   };
 }
 
@@ -44,6 +44,22 @@ function heartbeatSettings(
     heartbeatIntervalMs: setting("heartbeat.interval.ms"),
     assignmentIntervalMs: setting("assignment.interval.ms"),
   };
+}
+
+/**
+ * A share group's first assignment is empty, because its partitions have no state yet. So Kafka's default interval would
+ * delay the first record by a second.
+ */
+function shareGroupSettings(
+  groupId: string,
+  broker: BrokerConfig,
+  configurations: ConfigurationsImage,
+): ConsumerGroupSettings {
+  const settings = heartbeatSettings("share", groupId, broker, configurations);
+  const isIntervalChosen =
+    configurations.properties(configResourceType.group, groupId).has("share.assignment.interval.ms") ||
+    ["group.share.assignment.interval.ms", "group.share.min.assignment.interval.ms"].some((name) => broker.isSet(name));
+  return isIntervalChosen ? settings : { ...settings, assignmentIntervalMs: 0 };
 }
 
 function streamsGroupSettings(

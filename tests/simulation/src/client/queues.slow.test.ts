@@ -400,6 +400,24 @@ test("an idle worker sends less than a request a second, starts jobs on time, an
     assert(clock.nowMs() - stopMs < 500, `${clock.nowMs() - stopMs} ms`);
   }));
 
+test("a new worker starts its first job within half a second, on a new node and with an id", async () => {
+  const fresh = new OneNode();
+  await fresh.start();
+  await fresh.play(async () => {
+    const { clock } = fresh.simulation.world("client");
+    for (const [name, options] of Object.entries({ prompt: {}, promptId: { id: "first" } })) {
+      await using kafka = fresh.connect({ logger: silentLogger });
+      await kafka.queue(name).add(0, options);
+      const startMs = clock.nowMs();
+      let waitedMs: number | undefined;
+      void kafka.queue(name).work(() => (waitedMs = clock.nowMs() - startMs));
+      await fresh.until("the job", () => waitedMs !== undefined);
+      assert(waitedMs! < 500, `${name}: ${waitedMs} ms`);
+    }
+  });
+  await fresh.stop();
+});
+
 test("a worker that gets no partition does not blame replication if the topic for the state exists", async () => {
   const slow = new OneNode({
     "share.coordinator.state.topic.num.partitions": "1",

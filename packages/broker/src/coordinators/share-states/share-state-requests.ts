@@ -34,8 +34,9 @@ import {
   writeShareStateApi,
 } from "./share-state-apis.ts";
 
-const triesMax = 5;
-const pauseMs = { min: 1000, max: 30_000 };
+/** The pauses add up to 15 seconds. The first are short, because the coordinators of a new topic load within moments. */
+const triesMax = 9;
+const pauseMs = { min: 60, max: 30_000 };
 /** The context of a request that this broker itself makes. */
 const itself = { apiVersion: 0, clientId: "", clientHost: "" };
 

@@ -5,7 +5,8 @@ export const groupConfigDocs: Readonly<Record<string, string>> = {
   "consumer.session.timeout.ms": "A member is removed from its consumer group after this time without a heartbeat.",
   "errors.deadletterqueue.copy.record.enable": "Whether the dead letter topic gets the key and the value of records.",
   "errors.deadletterqueue.topic.name": "The dead letter topic for records that a share group could not process.",
-  "share.assignment.interval.ms": "The minimum time between two assignments of a share group.",
+  "share.assignment.interval.ms":
+    "The minimum time between two assignments of a share group. It applies only if it is set, for the group or for the broker.",
   "share.auto.offset.reset": "Where a share group starts in a partition that it has not read yet.",
   "share.delivery.count.limit": "The maximum number of deliveries of a record before it is archived as failed.",
   "share.heartbeat.interval.ms": "The heartbeat interval of members of a share group.",
