@@ -26,7 +26,7 @@ export interface WorkerThreads<Request, Response> {
    * Counts work of this size that the event loop could do itself. Returns true if the process is busy and a thread is
    * ready for it. `coresMin`: with fewer cores, handing this work over does not pay.
    */
-  shouldOffload(bytes: number, coresMin: number): boolean;
+  shouldOffload(bytes: number, coresMin?: number): boolean;
   /**
    * Calls `handle` with the concatenated `inputs`, which must not change until `done` is called. The response is
    * undefined if the thread has died or could not start; the caller must then do the work itself.

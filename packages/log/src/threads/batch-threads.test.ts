@@ -90,7 +90,7 @@ test("a small batch of an idle partition stays on the event loop while the threa
 
 test("without a spare core, a batch leaves the event loop if its decompression costs more than handing it over", async () => {
   const threads = new BatchThreads((await TestLog.open()).world);
-  threads.workers.shouldOffload = (_, coresMin) => coresMin <= 2;
+  threads.workers.shouldOffload = (_, coresMin = 2) => coresMin <= 2;
   const offloaded = (value: string) =>
     codecs.filter((codec) => threads.shouldValidate(buildTestBatch({ values: [value], compression: codec }), false));
   const { GZIP, SNAPPY, ZSTD } = compression;
@@ -101,7 +101,7 @@ test("without a spare core, a batch leaves the event loop if its decompression c
 
 test("with one core, a batch goes to a thread only if it would leave the event loop anyway", async () => {
   const threads = new BatchThreads((await TestLog.open()).world);
-  threads.workers.shouldOffload = (_, coresMin) => coresMin <= 1;
+  threads.workers.shouldOffload = (_, coresMin = 2) => coresMin <= 1;
   const isOffloaded = (bytes: number) =>
     threads.shouldValidate(buildTestBatch({ values: ["a".repeat(bytes)], compression: compression.GZIP }), false);
   assert.deepStrictEqual([isOffloaded(400_000), isOffloaded(600_000)], [false, true]);

@@ -9,7 +9,7 @@ test("a source continues only when a committed position has replaced the lost on
   const context = {
     config: { "snapshot.on.lost.position": true },
     logger: silentLogger,
-    offsetOf: () => ({ lsn: 1 }),
+    offsetOf: (_partition: object) => ({ lsn: 1 }),
     waitUntilCommitted: async () => void events.push("committed"),
   };
   const partition = { server: "shop" };

@@ -43,7 +43,7 @@ export class RealWorkerThreads<Request, Response> implements WorkerThreads<Reque
     return this.#waiting.length > 0;
   }
 
-  shouldOffload(bytes: number, coresMin: number): boolean {
+  shouldOffload(bytes: number, coresMin = 2): boolean {
     if (this.#cores < coresMin || !this.#load.isBusy(bytes, this.#clock.monotonicMs())) return false;
     if (this.#threads.length === 0) this.#start();
     return this.#threads[0]?.isReady === true;
