@@ -52,6 +52,8 @@ export interface Permit {
 export interface StartGate {
   /** The most jobs that the worker should fetch now. */
   readonly jobsWanted: number;
+  /** Called when the queue's share group has assigned partitions to the worker. */
+  joined(): void;
   /** Whether a job may start. Otherwise it goes back to the queue. */
   admit(): boolean | Promise<Permit | false>;
   /** Called when `jobsWanted` may have risen. */
@@ -143,6 +145,7 @@ export class JobRunner<Value> {
           extra: this.#runs.countExpectedRedeliveries(consumer),
           jobsMax: source.isOpen() ? this.#gate.jobsWanted : 0,
         }),
+      assigned: () => this.#gate.joined(),
       mayWait: () => !this.#slots.hasPrecedence(consumer),
       responded: (isFull) => this.#slots.responded(consumer, isFull),
       absorb: (taken) => this.#runs.absorb(taken),

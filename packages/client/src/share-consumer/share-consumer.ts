@@ -56,6 +56,7 @@ export interface ShareConsumerContext {
 }
 
 export interface UndecodedRecordHandler extends Pick<ShareFetcherOptions, "mayWait" | "responded"> {
+  assigned(): void;
   /** The number of records that the next fetch should acquire. If it rises from 0, call `wakeFetcher`. */
   recordsWanted(): number;
   /** Returns true if the record needs no slot, because an earlier delivery of it is running or has finished. */
@@ -356,6 +357,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
     this.#membership.start({
       assigned: (partitions) => {
         publish("assigned", partitions);
+        this.#undecodedHandler?.assigned();
         this.#fetcher.add(partitions);
       },
       // Records that are here stay locked for this member, so the group does not wait for them.

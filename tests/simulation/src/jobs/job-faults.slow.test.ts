@@ -301,6 +301,26 @@ test("pause rejects while a worker may not read it, and not for a worker that is
     assert.equal((await readQueueState(scene.kafka, "deaf")).workersIgnoringPause, 1);
   }));
 
+test("a worker that starts during a queue's first pause runs no job once the pause has resolved", () =>
+  scene.play(async () => {
+    for (let requests = 1; requests <= 10; requests++) {
+      const name = `starting${requests}`;
+      const queue = scene.kafka.queue<string>(name);
+      await Promise.all(Array.from({ length: 100 }, () => queue.add("job")));
+      let isPaused = false;
+      let lateRuns = 0;
+      const host = startWorker(name, async () => {
+        if (isPaused) lateRuns++;
+        await sleep(20);
+      });
+      while (workers.get(host)!.statistics().requests < requests) await sleep(0.05);
+      await Promise.all([block(host, 200), queue.pause().then(() => (isPaused = true))]);
+      await sleep(2000);
+      assert.equal(lateRuns, 0, `after ${requests} requests`);
+      await workers.get(host)!.close();
+    }
+  }));
+
 test("a program without a worker needs no permission for the topic of the ready jobs", () =>
   scene.play(async () => {
     const admin = scene.kafka.admin();

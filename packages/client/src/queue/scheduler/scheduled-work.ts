@@ -48,6 +48,8 @@ export class ScheduledWork implements StartGate {
   readonly #options: ScheduledWorkOptions;
   readonly #permits: RatePermits | undefined;
   readonly #found = Promise.withResolvers<void>();
+  /** Undefined once the worker is a member of the queue's share group. */
+  #joining: PromiseWithResolvers<void> | undefined = Promise.withResolvers();
   #state: "unknown" | "open" | "paused" = "unknown";
   #isStopping = false;
   onChange: (() => void) | undefined;
@@ -64,6 +66,11 @@ export class ScheduledWork implements StartGate {
 
   get jobsWanted(): number {
     return this.#state === "open" ? (this.#permits?.jobsWanted ?? Number.POSITIVE_INFINITY) : 0;
+  }
+
+  joined(): void {
+    this.#joining?.resolve();
+    this.#joining = undefined;
   }
 
   admit(): boolean | Promise<Permit | false> {
@@ -98,13 +105,17 @@ export class ScheduledWork implements StartGate {
     const wake = (): void => sleepers.wakeAll();
     deadline.signal?.addEventListener("abort", wake);
     try {
-      for (let looks = 1; ; looks++) {
+      for (let looks = 0; ; looks++) {
+        // `pause` waits only for the group's members, so a look before the join can miss a pause that has resolved.
+        const joining = this.#joining?.promise;
         const found = await this.#findTopics(deadline);
         if (found === "found") break;
-        if (found !== "unknown") this.#setPaused(false);
-        await sleepers.sleep(
-          found === "hidden" ? hiddenDiscoveryMs : Math.min(2 ** Math.floor(looks / 2) * discoveryMsMin, discoveryMs),
-        );
+        const delayMs = Math.min(2 ** Math.floor(looks / 2) * discoveryMsMin, discoveryMs);
+        if (joining !== undefined) await Promise.race([joining, sleepers.sleep(delayMs)]);
+        else {
+          if (found !== "unknown") this.#setPaused(false);
+          await sleepers.sleep(found === "hidden" ? hiddenDiscoveryMs : delayMs);
+        }
       }
       recreateDeletedSchedulerTopics(kafka, queue, logger);
       await this.follower.follow(deadline, async ({ end }) => {
