@@ -15,11 +15,12 @@ test("a source continues only when a committed position has replaced the lost on
   const partition = { server: "shop" };
   const batches = readAgainIfPositionLost(context, async function* ({ offsetOf }) {
     if (offsetOf(partition) !== undefined) throw new PositionLost("the slot was dropped");
+    yield { records: [], partition: { ...partition, samsa: "definition" }, offset: {} };
     for (const lsn of [2, 3]) {
       yield { records: [], partition, offset: { lsn } };
       events.push("continued");
     }
   });
   for await (const _ of batches) events.push("batch");
-  assert.deepEqual(events, ["batch", "committed", "continued", "batch", "continued"]);
+  assert.deepEqual(events, ["batch", "batch", "committed", "continued", "batch", "continued"]);
 });

@@ -78,7 +78,7 @@ export async function* readAgainIfPositionLost<Given extends Context>(
     yield batch;
     const partition = JSON.stringify(batch.partition);
     // The lost position says that the snapshot is finished. So it must be gone before the source reports its lag.
-    if (!replaced.has(partition)) await context.waitUntilCommitted?.();
+    if (batch.partition?.samsa === undefined && !replaced.has(partition)) await context.waitUntilCommitted?.();
     replaced.add(partition);
   }
 }
