@@ -68,7 +68,6 @@ const otherNeeds: Readonly<Record<string, Suite["needs"]>> = {
 };
 /** The titles of the tests that CI runs, as the suite `short-NAME`. */
 const shortForms: Readonly<Record<string, RegExp>> = {
-  shop: /behind nginx|a view's page|a slow page/,
   "single-sign-on": /TLS proxy|wrong state|client secret/,
 };
 

@@ -86,7 +86,7 @@ export const clientSuites: readonly Suite[] = [
     [
       { name: "sql-kills", needs: ["kafka"], brokers: both },
       { name: "sql-clients", needs: ["kafka", "python"], brokers: both, core: true },
-      { name: "sql-drivers", needs: ["postgres-server", "psql", "postgres-drivers"], core: true },
+      { name: "sql-drivers", needs: ["postgres-server", "psql", "postgres-drivers"] },
       { name: "exact-values", needs: ["postgres-server", "builders"] },
       { name: "extreme-values", needs: ["postgres-server"], core: true },
       { name: "sql-orms", needs: ["postgres-server", "psql", "orms"], core: true },

@@ -178,13 +178,7 @@ export const connectSuites: readonly Suite[] = [
         needs: ["postgres-server"],
         short: { only: /no page fails|written again, also|directly after|defaults of many types|all three names/ },
       },
-      {
-        name: "view-migrations",
-        needs: ["postgres-server"],
-        short: {
-          only: /a wider type|a replaced column|during the snapshot/,
-        },
-      },
+      { name: "view-migrations", needs: ["postgres-server"] },
     ],
   ),
   ...covering(

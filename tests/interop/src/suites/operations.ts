@@ -16,7 +16,8 @@ export const operationsSuites: readonly Suite[] = [
     ["packages/commands/src/backup", "packages/broker/src/handlers/backup", "packages/stores"],
     [
       { name: "lost-directories", needs: ["kafka"] },
-      { name: "backups-under-load", needs: ["s3-server"], core: true },
+      // Compiling the S3 server takes minutes.
+      { name: "backups-under-load", needs: ["s3-server"], short: { needs: [], only: /continue after a restore/ } },
     ],
   ),
   ...covering(

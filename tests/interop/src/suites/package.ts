@@ -59,7 +59,7 @@ export const packageSuites: readonly Suite[] = [
         ],
         short: {
           needs: ["ip", "kcat", "node-drivers"],
-          environment: { SAMSA_PAGE: "tutorial|sql-ksqldb|develop/sql\\.md" },
+          environment: { SAMSA_PAGE: "tutorial" },
         },
       },
     ],
