@@ -31,6 +31,8 @@ const works = kinds.flatMap((kind) =>
 );
 type Work = (typeof works)[number];
 
+/** With the default of nine seconds, Apache Kafka was fenced while the memory was filled on a slow machine. */
+const longSession = { "broker.session.timeout.ms": "120000" };
 const allCores = { "samsa.cores": "auto" };
 const isRead = ({ kind }: Work): boolean => kind === "write and read";
 const any = (): boolean => true;
@@ -86,7 +88,7 @@ export async function runWholeBench(words: readonly string[]): Promise<void> {
   await using started = new AsyncDisposableStack();
   const participants: Participant[] = [];
   for (const { key, kind, settings, warmUpShare, does } of nodes.filter(({ does }) => chosen.some(does))) {
-    const node = started.use(await LoadedBroker.start(kind, settings));
+    const node = started.use(await LoadedBroker.start(kind, { ...longSession, ...settings }));
     const takeTurn = async (share: number): Promise<Map<string, Cost>> => {
       const costs = new Map<string, Cost>();
       for (const work of chosen.filter(does))
