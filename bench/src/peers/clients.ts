@@ -25,7 +25,7 @@ const sizes = [
 type Size = (typeof sizes)[number];
 
 const peers = [
-  { key: "platformatic", title: "`@platformatic/kafka` 2.12.1" },
+  { key: "platformatic", title: "`@platformatic/kafka` 2.20.0" },
   { key: "confluent", title: "`@confluentinc/kafka-javascript` 1.9.1" },
 ] as const;
 const partitions = [0, 1, 2];

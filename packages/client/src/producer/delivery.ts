@@ -104,16 +104,21 @@ export class Delivery implements Promise<SentRecord> {
   }
 
   #ensurePromise(): Promise<SentRecord> {
-    this.#promise ??= new Promise((resolve, reject) => {
-      const settle = { resolve, reject };
-      if (this.#failure !== undefined) {
-        this.#failure.left = 0;
-        reject(this.#failure.error);
-      } else {
-        this.#settle = settle;
-        this.#batch?.whenSettled(this.#index, settle);
-      }
-    });
+    this.#promise ??= new Promise((resolve, reject) => this.whenSettled({ resolve, reject }));
     return this.#promise;
+  }
+
+  /**
+   * Awaits the result without a promise. A delivery is awaited either in this way, and only once, or with `then`.
+   * @internal
+   */
+  whenSettled(waiter: BatchWaiter): void {
+    if (this.#failure !== undefined) {
+      this.#failure.left = 0;
+      waiter.reject(this.#failure.error);
+    } else {
+      this.#settle = waiter;
+      this.#batch?.whenSettled(this.#index, waiter);
+    }
   }
 }

@@ -31,7 +31,19 @@ export class MultiRecordSendResult implements Promise<SentRecord[]> {
   }
 
   #ensurePromise(): Promise<SentRecord[]> {
-    this.#all ??= Promise.all(this.#each);
+    // With `Promise.all`, the promises of the records would cost more than sending them.
+    this.#all ??= new Promise((resolveAll, reject) => {
+      let left = this.#each.length;
+      const all = new Array<SentRecord>(left);
+      if (left === 0) resolveAll(all);
+      this.#each.forEach((delivery, at) => {
+        const resolve = (sent: SentRecord): void => {
+          all[at] = sent;
+          if (--left === 0) resolveAll(all);
+        };
+        delivery.whenSettled({ resolve, reject });
+      });
+    });
     return this.#all;
   }
 }

@@ -21,6 +21,20 @@ test("the send of an undeliverable record and a waiting flush both reject with t
     assert(attempts > 1 && attempts <= 1 + deliveryTimeoutMs / 100, `${error.message}: attempts are 100 ms apart`);
   }));
 
+test("the send of a list resolves in the list's order, and rejects for one bad record while the others are stored", () =>
+  withProducerFixture(async ({ cluster, kafka }) => {
+    cluster.create("orders", [0, 0]);
+    const producer = kafka.producer({ value: int32 });
+    const positionsOf = async (...records: { partition: number; value: number }[]) =>
+      (await producer.send("orders", records)).map(({ partition, offset }) => `${partition}:${offset}`);
+    const [first, second] = [0, 1].map((partition) => ({ partition, value: 1 }));
+    assert.deepEqual(await positionsOf(), []);
+    assert.deepEqual(await positionsOf(second!, first!, second!), ["1:0", "0:0", "1:1"]);
+    await assert.rejects(positionsOf(first!, { partition: 0, value: 0.5 }, first!), { code: "BAD_VALUE" });
+    await producer.flush();
+    assert.deepEqual(await positionsOf(first!), ["0:3"]);
+  }));
+
 test("a failure that its sender gets from send or flush is counted, and only the others are logged as lost", async () => {
   const logged: unknown[] = [];
   const logger = {
