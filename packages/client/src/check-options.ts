@@ -91,7 +91,7 @@ export function checkOptions<Options extends object>(
   for (const name of Object.keys(values))
     if (values[name] !== undefined && !Object.hasOwn(rules, name))
       throw new KafkaError("BAD_OPTION", `${caller} has no option ${name}${suggestName(name, Object.keys(rules))}`);
-  for (const name in rules) checkOption(caller, name, values[name], rules[name]);
+  for (const name of Object.keys(rules)) checkOption(caller, name, values[name], rules[name as keyof Options]);
 }
 
 /** For the calls that take only the limits of a wait. */
