@@ -153,7 +153,7 @@ export class Producer<Key, Value> {
       cluster,
       settings,
       identity,
-      flush: (callOptions) => this.flush(callOptions),
+      flush: (callOptions) => this.#flush(callOptions, { isHandled: true }),
       drop: (error) => {
         this.#accumulator.failWaiting(error);
         return this.#sender.drop(error);
@@ -258,6 +258,8 @@ export class Producer<Key, Value> {
    */
   async flush(options: CallOptions = {}): Promise<void> {
     await this.#flush(options, { isHandled: true });
+    // Like every call, it rejects for an aborted signal, also if it had nothing to wait for.
+    this.#deadline(options).check();
   }
 
   async #flush(options: CallOptions, handling: { readonly isHandled: boolean }): Promise<void> {
