@@ -56,9 +56,7 @@ function shareGroupSettings(
   configurations: ConfigurationsImage,
 ): ConsumerGroupSettings {
   const settings = heartbeatSettings("share", groupId, broker, configurations);
-  const isIntervalChosen =
-    configurations.properties(configResourceType.group, groupId).has("share.assignment.interval.ms") ||
-    ["group.share.assignment.interval.ms", "group.share.min.assignment.interval.ms"].some((name) => broker.isSet(name));
+  const isIntervalChosen = isChosen("share", "assignment.interval.ms", groupId, broker, configurations);
   return isIntervalChosen ? settings : { ...settings, assignmentIntervalMs: 0 };
 }
 
@@ -68,9 +66,7 @@ function streamsGroupSettings(
   configurations: ConfigurationsImage,
 ): StreamsGroupSettings {
   const setting = settingsOf("streams", groupId, broker, configurations);
-  const isTimeoutChosen =
-    configurations.properties(configResourceType.group, groupId).has("streams.session.timeout.ms") ||
-    ["group.streams.session.timeout.ms", "group.streams.min.session.timeout.ms"].some((name) => broker.isSet(name));
+  const isTimeoutChosen = isChosen("streams", "session.timeout.ms", groupId, broker, configurations);
   return {
     shortSessionTimeoutMs: isTimeoutChosen ? undefined : shortSessionTimeoutMs,
     sessionTimeoutMs: setting("session.timeout.ms"),
@@ -87,6 +83,20 @@ function streamsGroupSettings(
     ),
     acceptableRecoveryLag: setting("acceptable.recovery.lag", { isBounded: false }),
   };
+}
+
+/** Whether the operator has set the value for the group or for the broker, or has set its minimum. */
+function isChosen(
+  kind: "share" | "streams",
+  name: string,
+  groupId: string,
+  broker: BrokerConfig,
+  configurations: ConfigurationsImage,
+): boolean {
+  const own = configurations.properties(configResourceType.group, groupId);
+  return (
+    own.has(`${kind}.${name}`) || broker.isSet(`group.${kind}.${name}`) || broker.isSet(`group.${kind}.min.${name}`)
+  );
 }
 
 /**
