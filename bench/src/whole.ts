@@ -31,7 +31,7 @@ const works = kinds.flatMap((kind) =>
 );
 type Work = (typeof works)[number];
 
-/** With the default of nine seconds, Apache Kafka was fenced while the memory was filled on a slow machine. */
+/** On a slow machine, a broker can miss the default session of nine seconds, and would be fenced. */
 const longSession = { "broker.session.timeout.ms": "120000" };
 const allCores = { "samsa.cores": "auto" };
 const isRead = ({ kind }: Work): boolean => kind === "write and read";

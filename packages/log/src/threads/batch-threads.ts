@@ -103,6 +103,6 @@ function coresForThread(batch: Buffer): number {
   const isCheap = decompressionMs(batch, 0) <= handOverMs + batch.length / handOverBytesPerMs;
   // Beside a busy event loop, the network and the disk's writeback use much of the second core.
   if (isCheap) return 3;
-  // Such a batch leaves the loop in any case. A worker thread reuses its memory, and parses the records in its own cache.
+  // A long batch leaves the loop in any case. Unlike the pool, a worker thread reuses its memory and parses the records.
   return wouldDecompressionBlock(batch) ? 1 : 2;
 }

@@ -77,7 +77,7 @@ export async function* readAgainIfPositionLost<Given extends Context>(
   for await (const batch of read({ ...context, offsetOf })) {
     yield batch;
     const partition = JSON.stringify(batch.partition);
-    // The lost position says that the snapshot is finished. So it must be gone before the source reports its lag.
+    // The lost position says that the snapshot is finished, so a new position must be stored before a lag is reported.
     if (batch.partition?.samsa === undefined && !replaced.has(partition)) await context.waitUntilCommitted?.();
     replaced.add(partition);
   }
